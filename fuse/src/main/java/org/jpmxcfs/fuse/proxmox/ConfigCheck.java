@@ -38,10 +38,6 @@ public final class ConfigCheck {
     private static final String RULES = "firewall/cluster.fw";
     private static final int LISTED_MAX = 10;
 
-    /** What lines of {@code user.cfg} define. */
-    private static final Map<String, Target> OF_USERS =
-            Map.of("user", Target.USER, "group", Target.USER, "pool", Target.POOL);
-
     private final SortedMap<String, byte[]> files;
     private final Map<GuestPath, GuestDefinition> guests = new LinkedHashMap<>();
     private final Set<String> directories = new TreeSet<>(); // the names in nodes/
@@ -126,12 +122,14 @@ public final class ConfigCheck {
         known(Target.USER).add("root@pam");
         for (Section line : SectionFile.ofLines(text("user.cfg")).sections()) {
             String[] fields = line.lines().get(0).strip().split(":");
-            Target target = OF_USERS.get(fields[0]);
-            if (target != null && fields.length > 1) {
-                known(target).add((fields[0].equals("group") ? "@" : "") + fields[1]);
-                pools.put(fields[1], fields.length > 3 ? fields[3] : "");
+            switch (fields.length > 1 ? fields[0] : "") {
+                case "user" -> known(Target.USER).add(fields[1]);
+                case "group" -> known(Target.USER).add("@" + fields[1]);
+                case "pool" -> pools.put(fields[1], fields.length > 3 ? fields[3] : "");
+                default -> {} // other lines define nothing
             }
         }
+        known(Target.POOL).addAll(pools.keySet());
         for (Section node : sections("sdn/fabrics.cfg")) {
             if (node.has("role", "external")) {
                 known(Target.NODE).add(node.id().substring(node.id().indexOf('_') + 1));
@@ -169,7 +167,8 @@ public final class ConfigCheck {
 
     private boolean isKnown(Named named) {
         boolean isUser = named.target() == Target.USER; // maybe with a token
-        return known(named.target()).contains(isUser ? named.name().split("!")[0] : named.name());
+        return known(named.target())
+                .contains(isUser ? named.name().split("!", 2)[0] : named.name());
     }
 
     /** Two guests with one disk damage it; with one address they lose connections. */

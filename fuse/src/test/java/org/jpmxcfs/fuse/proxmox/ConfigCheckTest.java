@@ -163,6 +163,25 @@ class ConfigCheckTest {
         }
     }
 
+    @Test
+    void shouldReadUsersWithStrayCharacters() throws Exception {
+        String users = "::\nacl:1:/:!:PVEAdmin:\n" + ProxmoxCluster.files().get("user.cfg");
+
+        assertEquals(
+                List.of("user.cfg, line 2: names user !, which does not exist"),
+                lines(Map.of("user.cfg", users)));
+    }
+
+    @Test
+    void shouldNotTakeAGroupForThePoolOfTheSameName() {
+        SortedMap<String, byte[]> files = new TreeMap<>();
+        files.put("nodes/a/lxc/100.conf", "memory: 512\n".getBytes());
+        files.put("user.cfg", "pool:web::100::\ngroup:web:root@pam::\n".getBytes());
+        files.put("jobs.cfg", "vzdump: daily\n\tpool web\n".getBytes());
+
+        assertEquals(List.of(), ConfigCheck.of(files));
+    }
+
     private static String after(FileEdit edit, Path tree) throws IOException {
         return new String(edit.merge().of(new MountedFiles(tree).read(edit.path())));
     }
