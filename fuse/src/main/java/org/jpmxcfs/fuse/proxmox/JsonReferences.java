@@ -74,7 +74,8 @@ public final class JsonReferences {
     }
 
     private static Section section(String id, JsonNode fields) {
-        List<String> lines = new ArrayList<>(List.of(fields.path("type").asText() + ": " + id));
+        String header = fields.path("type").asText("section") + ": " + id;
+        List<String> lines = new ArrayList<>(List.of(header));
         for (Map.Entry<String, JsonNode> field : fields.properties()) {
             for (String value : values(field.getValue())) {
                 lines.add("\t" + field.getKey() + " " + value);

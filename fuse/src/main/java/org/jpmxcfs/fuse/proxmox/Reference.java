@@ -114,7 +114,7 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
                     option("mapping/directory.cfg", "map", "node", NODE, REMOVE_SECTION),
                     line(
                             "notifications.cfg",
-                            "\\s+match-field\\s+exact:hostname=(?<names>\\S+)\\s*$",
+                            "\\s+match-field\\s+exact:hostname=(?<names>\\S.*?)\\s*$",
                             NODE),
                     line(
                             "notifications.cfg",

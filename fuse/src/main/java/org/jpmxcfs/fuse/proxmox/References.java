@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.files.GuestIds;
 import org.jpmxcfs.fuse.data.files.Printable;
@@ -40,6 +41,9 @@ public final class References {
     /** An item of a list, after what stands between it and the one before. */
     private static final Pattern ITEM = Pattern.compile("([,;\\s]*)([^,;\\s]+)");
 
+    private static final Map<String, List<Reference>> ROWS =
+            Reference.TABLE.stream().collect(Collectors.groupingBy(Reference::file));
+
     private References() {}
 
     /** What becomes of a name. */
@@ -64,8 +68,8 @@ public final class References {
     public record Named(Target target, String name) {}
 
     private static List<Reference> in(String path) {
-        String file = GuestPath.parse(path) == null ? path : Reference.GUESTS;
-        return Reference.TABLE.stream().filter(row -> row.file().equals(file)).toList();
+        return ROWS.getOrDefault(
+                GuestPath.parse(path) == null ? path : Reference.GUESTS, List.of());
     }
 
     /** Changes the names in a file, which must be readable whole. All else keeps its form. */
@@ -278,8 +282,8 @@ public final class References {
     private static List<Named> addresses(SharedFiles tree, Collection<String> nodes)
             throws IOException {
         Map<String, Set<String>> hosts = new HashMap<>(); // by key
-        for (String line :
-                Names.ofBytes(tree.read("priv/known_hosts").orElse(new byte[0])).split("\n")) {
+        String text = tree.read("priv/known_hosts").map(Names::ofBytes).orElse("");
+        for (String line : text.lines().toList()) {
             String[] parts = line.split(" ", 2);
             hosts.computeIfAbsent(parts[parts.length - 1], key -> new HashSet<>())
                     .addAll(List.of(parts[0].split(",")));

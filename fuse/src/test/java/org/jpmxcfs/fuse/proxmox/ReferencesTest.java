@@ -213,6 +213,36 @@ class ReferencesTest {
         assertTrue(damaged.getMessage().startsWith("storage.cfg, line 2, is neither"));
     }
 
+    @Test
+    void shouldRenameANodeInAListOfHostsWithBlanks() throws IOException {
+        String matcher = "matcher: m\r\n\tmatch-field exact:hostname=a, b\r\n";
+        Files.writeString(tree.resolve("notifications.cfg"), matcher);
+
+        Map<String, String> after = after(References.renamed(files, "b", "c"));
+
+        assertEquals(matcher.replace(", b", ", c"), after.get("notifications.cfg"));
+    }
+
+    @Test
+    void shouldForgetTheAddressOfANodeWhateverEndsItsLine() throws IOException {
+        String hosts = "a ssh-rsa KA\r\nb ssh-rsa KB\r\n10.0.0.2 ssh-rsa KB";
+        Files.writeString(tree.resolve("priv/known_hosts"), hosts);
+
+        Map<String, String> after = after(References.without(files, List.of("b")));
+
+        assertEquals("a ssh-rsa KA\r\n", after.get("priv/known_hosts"));
+    }
+
+    @Test
+    void shouldKeepAppliedSectionsWithoutAType() throws IOException {
+        String applied = "{\"zones\":{\"ids\":{\"x\":{\"nodes\":{\"b\":1}},\"y\":{\"mtu\":1}}}}";
+        Files.writeString(tree.resolve("sdn/.running-config"), applied);
+
+        Map<String, String> after = after(References.renamed(files, "b", "c"));
+
+        assertEquals(applied.replace("\"b\"", "\"c\""), after.get("sdn/.running-config"));
+    }
+
     private void rename() throws IOException {
         References.renamed(files, "b", "c");
     }
