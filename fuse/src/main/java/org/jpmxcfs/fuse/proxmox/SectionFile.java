@@ -68,7 +68,7 @@ public final class SectionFile {
         }
 
         /** The values of a property that may be there several times. */
-        List<String> values(String key) {
+        public List<String> values(String key) {
             return matches()
                     .filter(line -> line.group(1).equals(key))
                     .map(line -> line.group(2))
@@ -106,7 +106,7 @@ public final class SectionFile {
                 place--;
             }
             next.set(place - 1, terminated(next.get(place - 1)));
-            next.add(place, line);
+            next.add(place, terminated(line));
             return new Section(type, id, next);
         }
 
@@ -199,7 +199,7 @@ public final class SectionFile {
         }
         List<String> before = last();
         int last = before.size() - 1;
-        if (!before.get(last).equals(BYTE_ORDER_MARK) && !before.get(last).isBlank()) {
+        if (!List.of("", BYTE_ORDER_MARK, "\n", "\r\n").contains(before.get(last))) {
             before.set(last, terminated(before.get(last)));
             before.add("\n");
         }

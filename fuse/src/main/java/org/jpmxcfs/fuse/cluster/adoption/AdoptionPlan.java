@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cluster.adoption;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.data.files.GuestIds;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
@@ -83,7 +85,10 @@ public record AdoptionPlan(
         GuestReferences references = new GuestReferences(files, known, node, now);
         List<FileEdit> edits = references.edits(withState(guests, State.NEW));
         List<String> leftOut = references.leftOut(edits);
-        List<String> warnings = warnings(guests, node, edits);
+        byte[] rules = now.read(PortRules.PATH).orElse(null);
+        boolean hasOtherRules =
+                files.read(PortRules.PATH).filter(own -> !Arrays.equals(own, rules)).isPresent();
+        List<String> warnings = warnings(guests, node, edits, hasOtherRules);
         return new AdoptionPlan(now, guests, edits, leftOut, warnings, List.of());
     }
 
@@ -134,7 +139,7 @@ public record AdoptionPlan(
     }
 
     private static List<String> warnings(
-            List<AdoptedGuest> guests, String node, List<FileEdit> edits) {
+            List<AdoptedGuest> guests, String node, List<FileEdit> edits, boolean hasOtherRules) {
         List<String> warnings = new ArrayList<>();
         for (AdoptedGuest adopted : guests) {
             FormerGuest guest = adopted.guest();
@@ -147,6 +152,11 @@ public record AdoptionPlan(
                                         guest.disksText(),
                                         Printable.name(node)));
             }
+        }
+        if (hasOtherRules && edits.stream().anyMatch(edit -> edit.path().endsWith(".fw"))) {
+            warnings.add(
+                    "firewall rules may name groups, IP sets and aliases of the former %s: add those that the cluster lacks"
+                            .formatted(PortRules.PATH));
         }
         if (edits.stream().anyMatch(edit -> edit.path().equals(GuestReferences.HA))) {
             warnings.add(

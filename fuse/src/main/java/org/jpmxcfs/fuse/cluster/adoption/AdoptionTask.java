@@ -42,8 +42,11 @@ public record AdoptionTask(DataDirectory data, String node, SharedFiles files) {
         }
         if (adoption.hasGuests() && !bring(adoption)) {
             LOG.warn(Adoption.PENDING); // the record stays, so that 'health' warns
-        } else {
-            NodeRecord.change(data, now -> now.withAdoption(null));
+            return BackgroundTask.END;
+        }
+        NodeRecord.change(data, now -> now.withAdoption(null));
+        if (adoption.hasGuests()) {
+            LOG.info("the guests of this node are in the cluster");
         }
         return BackgroundTask.END;
     }

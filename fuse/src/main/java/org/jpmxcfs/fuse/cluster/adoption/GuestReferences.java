@@ -376,10 +376,10 @@ final class GuestReferences {
         Section next = known;
         for (String line : other.lines()) {
             Optional<Reference> place = References.membersIn(path, line);
-            if (place.isEmpty() || known.lines().contains(line)) {
+            String[] property = line.strip().split("\\s+", 2);
+            if (place.isEmpty() || known.values(property[0]).contains(property[1])) {
                 continue;
             }
-            String[] property = line.strip().split("\\s+", 2);
             Optional<String> present = next.property(property[0]);
             List<String> more = new ArrayList<>(SectionFile.items(property[1]));
             more.removeAll(SectionFile.items(present.orElse("")));

@@ -106,7 +106,8 @@ class AdoptionPlanTest {
                         "nodes/old/qemu-server/300.conf",
                         "storage.cfg: nas"),
                 plan.leftOut());
-        assertEquals(List.of(), plan.warnings());
+        assertEquals(1, plan.warnings().size(), plan.warnings().toString());
+        assertTrue(plan.warnings().get(0).contains("firewall/cluster.fw"));
         assertEquals(List.of(), plan(Map.of()).edits());
     }
 
@@ -444,6 +445,26 @@ class AdoptionPlanTest {
         assertRefused("cannot become 101", Map.of(100L, 101L, 101L, 102L));
         assertRefused("guest 300", Map.of(300L, 301L));
         assertRefused("99 cannot be", Map.of(100L, 99L));
+    }
+
+    @Test
+    void shouldKeepSectionsApartIfFilesLackTheirLastLineEnd() throws IOException {
+        // given
+        write(old, "mapping/pci.cfg", "gpu\n\tmap id=1,node=node2");
+        write(now, "mapping/pci.cfg", "gpu\n\tmap id=1,node=node1\n\nnic\n\tmap id=2,node=node1\n");
+        write(now, "storage.cfg", POOL + "\t");
+
+        // when
+        plan(Map.of()).carryOut(edit -> {});
+
+        // then
+        assertEquals(
+                "gpu\n\tmap id=1,node=node1\n\tmap id=1,node=node2\n\nnic\n\tmap id=2,node=node1\n",
+                read("mapping/pci.cfg"));
+        assertEquals(
+                POOL + "\t\n\nzfspool: tank\n\tpool rpool/data\n\tnodes node2\n\n",
+                read("storage.cfg"));
+        assertEquals(List.of(), plan(Map.of()).edits());
     }
 
     private void assertRefused(String part, Map<Long, Long> renumbering) {
