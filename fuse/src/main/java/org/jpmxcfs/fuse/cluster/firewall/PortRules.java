@@ -28,6 +28,10 @@ public final class PortRules {
 
     private static final String HEADER = "[RULES]";
 
+    // A status asks for the risk every few seconds, and an IP set can have thousands of lines.
+    private static List<Object> lastInput = List.of(); // guarded by the class
+    private static String lastRisk = "";
+
     private PortRules() {}
 
     /**
@@ -68,11 +72,22 @@ public final class PortRules {
      *
      * @param files the contents of the tree's files by path
      */
-    public static String risk(
+    public static synchronized String risk(
             Function<String, Optional<byte[]>> files, Member self, List<Member> members) {
-        String hostPath = "nodes/" + self.name() + "/host.fw";
-        FirewallFile cluster = FirewallFile.of(text(files.apply(PATH)), Optional.empty());
-        FirewallFile host = FirewallFile.of(text(files.apply(hostPath)), Optional.of(cluster));
+        String clusterText = files.apply(PATH).map(Names::ofBytes).orElse("");
+        String hostText = files.apply(hostPath(self)).map(Names::ofBytes).orElse("");
+        List<Object> input = List.of(clusterText, hostText, self, List.copyOf(members));
+        if (!input.equals(lastInput)) {
+            FirewallFile cluster = FirewallFile.of(clusterText, Optional.empty());
+            FirewallFile host = FirewallFile.of(hostText, Optional.of(cluster));
+            lastRisk = findRisk(cluster, host, self, members);
+            lastInput = input;
+        }
+        return lastRisk;
+    }
+
+    private static String findRisk(
+            FirewallFile cluster, FirewallFile host, Member self, List<Member> members) {
         Optional<InetAddress> here = AddressRange.address(self.address());
         if (here.isEmpty() || !cluster.isOn(false) || !host.isOn(true)) {
             return "";
@@ -98,7 +113,7 @@ public final class PortRules {
                 if (!own.or(() -> cluster.decision(connection))
                         .orElseGet(() -> cluster.isAcceptedByPolicy(connection.direction()))) {
                     peers.add(member.name());
-                    paths.add(own.isPresent() ? hostPath : PATH);
+                    paths.add(own.isPresent() ? hostPath(self) : PATH);
                     rules.add(rule(connection, members));
                 }
             }
@@ -113,8 +128,8 @@ public final class PortRules {
                                 String.join(" and ", paths));
     }
 
-    private static String text(Optional<byte[]> content) {
-        return content.map(Names::ofBytes).orElse("");
+    private static String hostPath(Member self) {
+        return "nodes/" + self.name() + "/host.fw";
     }
 
     private static String rule(Connection connection, List<Member> members) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cluster.firewall;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
@@ -31,6 +32,19 @@ final class PortCheckTest {
     private String risk(String clusterFw) {
         files.put("firewall/cluster.fw", Names.toBytes(clusterFw));
         return riskOn(1);
+    }
+
+    @Test
+    void shouldReadTheRulesAgainOnlyAfterAChange() {
+        files.put("firewall/cluster.fw", Names.toBytes(ON));
+        String first = riskOn(1);
+        String second = riskOn(1);
+
+        files.remove("firewall/cluster.fw");
+
+        assertTrue(first.contains("stops new connections"), first);
+        assertSame(first, second);
+        assertEquals("", riskOn(1));
     }
 
     private String riskOn(int node) {
