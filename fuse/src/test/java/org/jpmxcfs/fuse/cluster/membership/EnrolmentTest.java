@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -409,6 +410,32 @@ class EnrolmentTest {
         // then
         assertEquals(3, pauses.size());
         assertRefused("is being changed by somebody else", () -> unlucky.change(conf -> conf));
+    }
+
+    @Test
+    void shouldExchangeTheFieldsThatOlderVersionsKnow() throws Exception {
+        // given
+        ClusterJoin join = new ClusterJoin(invite("node2"), 5410);
+
+        // when
+        byte[] request = join.request(0, Optional.of("10.0.0.2"), List.of(100L), CLOCK.millis());
+        byte[] answer =
+                desk(CLOCK)
+                        .answer(request, InetAddress.getByName("192.0.2.7"))
+                        .toCompletableFuture()
+                        .join();
+
+        // then
+        assertEquals(
+                "version node nodeId secret timeMillis address port publicKey guests",
+                fieldsOf(request));
+        assertEquals(
+                "clusterId clusterName nodeId address certificate authority", fieldsOf(answer));
+    }
+
+    private static String fieldsOf(byte[] message) throws IOException {
+        Iterable<String> names = new JsonMapper().readTree(message)::fieldNames;
+        return String.join(" ", names);
     }
 
     private MembershipFile membership() {
