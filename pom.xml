@@ -33,8 +33,8 @@
 
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
+    <jnr-fuse.version>0.5.8</jnr-fuse.version>
     <jnr-ffi.version>2.2.16</jnr-ffi.version>
-    <jnr-constants.version>0.10.4</jnr-constants.version>
     <netty.version>4.2.20.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
     <jackson.version>2.22.4</jackson.version>
@@ -148,14 +148,14 @@
         <version>${sqlite-jdbc.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.github.jnr</groupId>
-        <artifactId>jnr-ffi</artifactId>
-        <version>${jnr-ffi.version}</version>
+        <groupId>com.github.serceman</groupId>
+        <artifactId>jnr-fuse</artifactId>
+        <version>${jnr-fuse.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.jnr</groupId>
-        <artifactId>jnr-constants</artifactId>
-        <version>${jnr-constants.version}</version>
+        <artifactId>jnr-ffi</artifactId>
+        <version>${jnr-ffi.version}</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>

@@ -3,7 +3,7 @@
 # never without a file. The kernel looks the name up, and then asks for the attributes of the node that it was told of; by then libfuse knows
 # that node by no name any more. libfuse 3 answers ESTALE there, upon which the kernel begins anew.
 # Why it matters: programs that read a configuration while another one replaces it, as all of Proxmox VE's do, may take it for gone.
-# Taken care of by: org.jpmxcfs.fuse.mount.kernel, which does without libfuse and answers with what was there.
+# Taken care of by: org.jpmxcfs.fuse.mount.kernel, which answers with what was there; with --binding=libfuse it is as with pmxcfs.
 # Needs root, /dev/fuse, gcc and python3. Mounts the example that comes with the library, over a directory of its own.
 set -euo pipefail
 version=2.9.9-6+b1

@@ -40,7 +40,7 @@ pick_apt_line() {
     esac
 }
 
-# The first of these package names that the release has; the JDK is called differently on 12 and 13.
+# The first of these package names that the release has; the JDK and libfuse 2 are called differently on 12 and 13.
 first_available() {
     local name names
     for name in "$@"; do
@@ -115,7 +115,9 @@ install_missing() {
     local missing=()
     find_java javac || missing+=('to build and run|openjdk-17-jdk-headless|openjdk-21-jdk-headless|default-jdk-headless')
     command -v mvn >/dev/null || missing+=('to build|maven')
-    if [[ ${1:-} == package && -e $root/.git ]]; then
+    if [[ ${1:-} == mount ]]; then
+        has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
+    elif [[ ${1:-} == package && -e $root/.git ]]; then
         command -v git >/dev/null || missing+=('to name the version|git')
     elif [[ ${1:-} == test ]]; then
         find_missing_for_tests "${@:2}"
@@ -135,6 +137,7 @@ find_missing_for_tests() {
         command -v rrdcached >/dev/null || missing+=('tests of the archive of samples|rrdcached')
     fi
     if runs_tests_of 'fuse|bench' "$@"; then
+        has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
         command -v git >/dev/null || missing+=('tests of the history as git|git')
         command -v python3 >/dev/null || missing+=('tests of the mount|python3')
         # Bash has a kill of its own, other programs do not.

@@ -72,6 +72,7 @@ class ArchitectureTest {
         "io.netty.., transport.netty|fuse.http",
         "org.bouncycastle.., transport.pki",
         "io.prometheus.., fuse.http",
+        "ru.serce.., fuse.mount.libfuse2",
         "jnr.ffi.., fuse.machine.libc|fuse.mount|transport.libc|transport.ipc.qb|transport.rrd|transport.corosync.cpg",
         "ch.qos.logback.., fuse.machine.logging",
         "picocli.., fuse.cli"
@@ -171,7 +172,7 @@ class ArchitectureTest {
     @CsvSource({
         "nothing else runs a command, fuse.cli.., fuse.cli..|bench..",
         "cli and http are two faces of the same services, fuse.http|fuse.http.api|fuse.http.page, fuse.node..|fuse.http..",
-        "only a node mounts, fuse.mount.kernel.., fuse.mount.*..|fuse.node..|bench..",
+        "only a node decides which binding serves, fuse.mount.kernel..|fuse.mount.libfuse2.., fuse.mount.*..|fuse.node..|bench..",
         "only a node decides which engine orders, fuse.cluster.ordering.*.., fuse.cluster.ordering.*..|fuse.node.."
     })
     void shouldLetOnlyTheseKnowARoom(String reason, String rooms, String friends) {

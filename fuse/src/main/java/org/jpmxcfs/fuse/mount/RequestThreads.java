@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * others only if {@link #COUNT_MAX} of them wait.
  *
  * <p>If every change waits, two threads have a turn, so that the changes of a single client wake no
- * other thread.
+ * other thread. If the binding itself waits, as libfuse does for a path, more threads have one, and
+ * each returns it before it answers.
  */
 public final class RequestThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RequestThreads.class);
@@ -33,11 +34,14 @@ public final class RequestThreads {
     /** How many threads without a turn are kept; a burst of requests leaves more behind. */
     private static final int SPARE_MAX = 4;
 
+    private static final int TURNS_OF_WAITING_BINDING = 4;
+
     /** How long a change in a cluster may take. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final Path mountPoint;
     private final int turnsMax;
+    private final boolean isBindingWaiting;
     private final ThreadLocal<Worker> current = new ThreadLocal<>();
     private final CountDownLatch gone = new CountDownLatch(1); // the last thread has ended
     private volatile boolean isEnded;
@@ -82,8 +86,18 @@ public final class RequestThreads {
      * @param isWaiting whether every change waits for the disk or for other nodes
      */
     public RequestThreads(Path mountPoint, boolean isWaiting) {
+        this(mountPoint, isWaiting ? 2 : 1, false);
+    }
+
+    private RequestThreads(Path mountPoint, int turnsMax, boolean isBindingWaiting) {
         this.mountPoint = mountPoint;
-        this.turnsMax = isWaiting ? 2 : 1;
+        this.turnsMax = turnsMax;
+        this.isBindingWaiting = isBindingWaiting;
+    }
+
+    /** Creates threads for a binding that may wait without {@link #passTurn}. */
+    public static RequestThreads ofWaitingBinding(Path mountPoint) {
+        return new RequestThreads(mountPoint, TURNS_OF_WAITING_BINDING, true);
     }
 
     /**
@@ -118,6 +132,9 @@ public final class RequestThreads {
                 int size = receiver.receive();
                 worker.isReceiving = false;
                 if (size > 0) {
+                    if (isBindingWaiting) {
+                        passTurn();
+                    }
                     receiver.answer(size);
                 } else if (size < 0) {
                     isMountGone = true;

@@ -1,2 +1,5 @@
-/** The threads of a mount, and the origin of the changes that it shows. */
+/**
+ * Mount points and the threads of a mount, independent of the binding. The bindings are in the
+ * packages below and do not depend on each other.
+ */
 package org.jpmxcfs.fuse.mount;

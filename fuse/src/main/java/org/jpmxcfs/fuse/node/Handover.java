@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
+import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMount;
-import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
@@ -75,14 +75,14 @@ final class Handover {
     }
 
     /** Takes over the mount that waits; empty if there is none, or if that is not possible. */
-    Optional<KernelMount> receive(KernelMounting mounting) {
+    Optional<Mount> receive(Mounting mounting) {
         if (device.isEmpty()) {
             return Optional.empty();
         }
         try {
             byte[] passed = Files.readAllBytes(waiting);
             Files.delete(waiting); // from its first request on, this is old
-            KernelMount mount = mounting.takeOver(device.getAsInt(), passed);
+            Mount mount = mounting.takeOver(device.getAsInt(), passed);
             isKept = true;
             device = OptionalInt.empty();
             return Optional.of(mount);
@@ -125,8 +125,10 @@ final class Handover {
     }
 
     /** Ends a mount, or leaves it to the next process if there is about to be one. */
-    void end(KernelMount mount) {
-        if (!(ServiceNotice.isRestarting() && isPassed(mount))) {
+    void end(Mount mount) {
+        if (!(mount instanceof KernelMount kernel
+                && ServiceNotice.isRestarting()
+                && isPassed(kernel))) {
             discard();
             mount.close();
         }

@@ -7,6 +7,7 @@ import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.StorageSettings;
+import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 
 /**
@@ -40,8 +41,10 @@ public record NodeConfig(
      * @param chmod answer to a chmod or chown that the path does not allow
      * @param movesStrayFiles whether files in the bare mount point are kept aside instead of
      *     refusing the mount
+     * @param binding interface to the kernel
      */
-    public record Mount(Path point, String group, ChmodPolicy chmod, boolean movesStrayFiles) {
+    public record Mount(
+            Path point, String group, ChmodPolicy chmod, boolean movesStrayFiles, Binding binding) {
         /** Where Proxmox's tools look for the file system. */
         public static final Path POINT_OF_SYSTEM = Path.of("/etc/pve");
 

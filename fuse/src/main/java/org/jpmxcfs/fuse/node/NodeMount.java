@@ -11,6 +11,7 @@ import org.jpmxcfs.fuse.data.StrayFiles;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.ChangeScope;
+import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.kernel.MissedChanges;
@@ -32,7 +33,7 @@ final class NodeMount implements AutoCloseable {
     private final Handover handover;
     private final boolean isLeftBehind; // or waits for this process
     private Optional<MissedChanges> missed = Optional.empty();
-    private volatile KernelMount mount; // null before it is mounted
+    private volatile Mount mount; // null before it is mounted
     private volatile boolean isEnding; // by this process
 
     /**
@@ -118,7 +119,7 @@ final class NodeMount implements AutoCloseable {
     AutoCloseable mount(TreeOperations operations, NodeOrder order, TreeListeners tree)
             throws IOException {
         Path point = settings.point();
-        KernelMounting mounting =
+        KernelMounting kernel =
                 new KernelMounting(
                         operations,
                         order.sequencer(),
@@ -127,16 +128,23 @@ final class NodeMount implements AutoCloseable {
                         tree,
                         handover.notes().filter(any -> order.remembersChanges()),
                         missed.filter(any -> !order.isSingle()));
-        Optional<KernelMount> taken = handover.receive(mounting);
+        Mounting mounting = new Mounting(settings, kernel);
+        Optional<Mount> taken = handover.receive(mounting);
         missed.ifPresent(MissedChanges::end);
         if (taken.isEmpty() && isLeftBehind) {
             MountPoints.clear(point);
             emptyPoint();
         }
-        mount = taken.isPresent() ? taken.get() : mounting.mount(point);
-        handover.protect(mount);
+        mount = taken.isPresent() ? taken.get() : mounting.mount();
+        if (mount instanceof KernelMount served) {
+            handover.protect(served);
+        }
         order.beforeNextEngine(handover::discard);
-        LOG.info("{}: {}", point, taken.isPresent() ? "mounted as before" : "mounted");
+        LOG.info(
+                "{}: {}, binding {}",
+                point,
+                taken.isPresent() ? "mounted as before" : "mounted",
+                mounting.binding());
         return () -> {
             isEnding = true;
             handover.end(mount);

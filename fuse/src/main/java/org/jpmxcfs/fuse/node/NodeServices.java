@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.http.MetricsServer;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
 import org.jpmxcfs.fuse.machine.HiddenFiles;
+import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.author.Processes;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
@@ -231,7 +232,8 @@ final class NodeServices extends NodePart {
 
     /** Shows the tree also there, until that is unmounted or the node stops. */
     private boolean mountReadOnly(String group, Path point) {
-        NodeConfig.Mount settings = new NodeConfig.Mount(point, group, ChmodPolicy.STRICT, false);
+        NodeConfig.Mount settings =
+                new NodeConfig.Mount(point, group, ChmodPolicy.STRICT, false, Binding.AUTO);
         try {
             ReadOnlyMount mount =
                     started(

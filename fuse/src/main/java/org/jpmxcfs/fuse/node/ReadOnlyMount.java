@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.mount.ChangeScope;
-import org.jpmxcfs.fuse.mount.kernel.KernelMount;
+import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
@@ -17,10 +17,10 @@ import org.jpmxcfs.transport.Sequencer;
 
 /** A tree that is mounted read-only: the kernel answers every change with EROFS. */
 final class ReadOnlyMount implements Mounted {
-    private final KernelMount mount;
+    private final Mount mount;
     private boolean closed; // guarded by this
 
-    private ReadOnlyMount(KernelMount mount) {
+    private ReadOnlyMount(Mount mount) {
         this.mount = mount;
     }
 
@@ -43,7 +43,7 @@ final class ReadOnlyMount implements Mounted {
         TreeOperations operations =
                 new TreeOperations(
                         tree, none, Authors.NONE, files, nodeName, gid, settings.chmod());
-        KernelMounting mounting =
+        KernelMounting kernel =
                 new KernelMounting(
                         operations,
                         none,
@@ -52,7 +52,7 @@ final class ReadOnlyMount implements Mounted {
                         tree.get().listeners(),
                         Optional.empty(),
                         Optional.empty());
-        return new ReadOnlyMount(mounting.mount(settings.point()));
+        return new ReadOnlyMount(new Mounting(settings, kernel).mount());
     }
 
     @Override

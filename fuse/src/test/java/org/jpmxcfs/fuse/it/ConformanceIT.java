@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -26,10 +27,6 @@ import org.junit.jupiter.api.Test;
  * that we do not repeat, quirks.jsonl holds the sane results instead: a failed rename leaves its
  * target in place, a grown empty file is zeros, a guest stays unique after any removal, and (slow)
  * the limit of 128 MiB holds. {@code -Dconformance.slow=true} adds the two slow cases.
- *
- * <p>Where the kernel's own protocol gives more than libfuse 2 can, kernel.jsonl holds what is
- * right: a removed file that is open is gone from its directory, a shared mapping works, one of two
- * times can be set, RENAME_NOREPLACE is known, and a large write is one change.
  */
 class ConformanceIT {
     private static final Path RECORDED = Path.of("src/test/resources/conformance").toAbsolutePath();
@@ -50,6 +47,16 @@ class ConformanceIT {
         place = Workplace.fresh(getClass());
     }
 
+    /** Who speaks with the kernel. */
+    String binding() {
+        return "libfuse";
+    }
+
+    /** Recorded results that others take the place of; a file beside the recorded ones. */
+    Optional<String> differences() {
+        return Optional.empty();
+    }
+
     @AfterEach
     void clear() throws IOException {
         Workplace.clear(place);
@@ -62,7 +69,9 @@ class ConformanceIT {
 
         // when
         for (List<String> topics : PARTS) {
-            Daemon daemon = Daemon.at(Files.createDirectory(place.resolve(topics.get(0))));
+            Daemon daemon =
+                    Daemon.at(Files.createDirectory(place.resolve(topics.get(0))))
+                            .with("--binding", binding());
             daemon.start();
             parts.add(CompletableFuture.supplyAsync(() -> run(daemon, topics)));
         }
@@ -127,7 +136,9 @@ class ConformanceIT {
         Files.readAllLines(RECORDED.resolve("quirks.jsonl")).stream()
                 .filter(ConformanceIT::isOfLimit)
                 .forEach(lines::add);
-        replace(lines, RECORDED.resolve("kernel.jsonl"));
+        if (differences().isPresent()) {
+            replace(lines, RECORDED.resolve(differences().get()));
+        }
         return Files.write(place.resolve("golden.jsonl"), lines);
     }
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A daemon that does not answer, as on a machine that is short of everything, is neither dead nor
@@ -39,10 +41,11 @@ class SilentDaemonIT {
         CommandRun.of("kill", "-" + name, Long.toString(pid)).requireSuccess();
     }
 
-    @Test
-    void shouldBeUnmountedWithoutAnAnswerAndAwaited() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"kernel", "libfuse"})
+    void shouldBeUnmountedWithoutAnAnswerAndAwaited(String binding) throws Exception {
         // given
-        daemon.start();
+        daemon.start("--binding=" + binding);
         Files.writeString(daemon.mount("file"), "stored");
         long pid = daemon.process().pid();
         signal("STOP", pid);

@@ -97,16 +97,18 @@ class SystemMountIT {
         List<String> facts =
                 facts(
                         """
-                        jpmxcfs mount /etc/pve >&2
-                        jpmxcfs umount /etc/pve
-                        findmnt -n -o SOURCE --mountpoint /etc/pve
-                        jpmxcfs mount /etc/pve >&2
-                        daemon=$(cat /run/pve-cluster.pid)
-                        kill $daemon
-                        while [ -d /proc/$daemon ]; do sleep 0.1; done
-                        findmnt -n -o SOURCE --mountpoint /etc/pve
+                        for binding in kernel libfuse; do
+                            jpmxcfs mount /etc/pve --binding=$binding >&2
+                            jpmxcfs umount /etc/pve
+                            findmnt -n -o SOURCE --mountpoint /etc/pve
+                            jpmxcfs mount /etc/pve --binding=$binding >&2
+                            daemon=$(cat /run/pve-cluster.pid)
+                            kill $daemon
+                            while [ -d /proc/$daemon ]; do sleep 0.1; done
+                            findmnt -n -o SOURCE --mountpoint /etc/pve
+                        done
                         """);
-        assertEquals(List.of("volume", "volume"), facts);
+        assertEquals(List.of("volume", "volume", "volume", "volume"), facts);
     }
 
     /**
@@ -150,11 +152,14 @@ class SystemMountIT {
                             mount -t tmpfs -o size=1M small $disk
                             cat /dev/zero >$disk/all 2>/dev/null || true
                         done
-                        "$1" mount /etc/pve >&2
-                        echo stored >/etc/pve/file
-                        cat /etc/pve/file
+                        for binding in kernel libfuse; do
+                            "$1" mount /etc/pve --binding=$binding >&2
+                            echo $binding >/etc/pve/file
+                            cat /etc/pve/file
+                            "$1" umount /etc/pve
+                        done
                         """);
-        assertEquals(List.of("stored"), facts);
+        assertEquals(List.of("kernel", "libfuse"), facts);
     }
 
     @Test
@@ -164,14 +169,16 @@ class SystemMountIT {
                         """
                         mkdir /etc/pve/busy
                         mount -t tmpfs busy /etc/pve/busy
-                        "$1" mount /etc/pve --move-stray 2>&1 | grep -c hidden
-                        echo stored >/etc/pve/file
-                        cat /etc/pve/file
-                        "$1" umount /etc/pve
+                        for binding in kernel libfuse; do
+                            "$1" mount /etc/pve --move-stray --binding=$binding 2>&1 | grep -c hidden
+                            echo $binding >/etc/pve/file
+                            cat /etc/pve/file
+                            "$1" umount /etc/pve
+                        done
                         umount /etc/pve/busy
                         "$1" mount /etc/pve --move-stray 2>&1 | grep -c 'stray list'
                         """);
-        assertEquals(List.of("1", "stored", "1"), facts);
+        assertEquals(List.of("1", "kernel", "1", "libfuse", "1"), facts);
     }
 
     /** What the script prints on such a machine. */

@@ -6,7 +6,12 @@ import org.junit.jupiter.api.Timeout;
 
 /** A short run of what {@code bench/run torture} does for as long as one likes. */
 class TortureIT {
-    private static final int KILLS = 10;
+    private static final int KILLS = 10; // for each binding
+
+    /** Who speaks with the kernel. */
+    String binding() {
+        return "libfuse";
+    }
 
     @Test
     @Timeout(1_800)
@@ -18,7 +23,8 @@ class TortureIT {
                         + getClass().getSimpleName()
                         + " -Dtorture.seed="
                         + seed);
-        try (Torture torture = new Torture(Daemon.of(getClass()), seed)) {
+        try (Torture torture =
+                new Torture(Daemon.of(getClass()).with("--binding", binding()), seed)) {
             // when, then
             torture.run(KILLS, Duration.ofMinutes(9));
             System.out.println("TortureIT: " + torture.tally());

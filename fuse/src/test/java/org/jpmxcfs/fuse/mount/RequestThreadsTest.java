@@ -129,11 +129,20 @@ class RequestThreadsTest {
     void shouldReceiveRequestsWhileOthersWait(int waiting) throws Exception {
         for (boolean isWaiting : new boolean[] {true, false}) {
             RequestThreads many = new RequestThreads(Path.of("/mnt"), isWaiting);
-            assertReceivingWhileOthersWait(many, waiting);
+            assertReceivingWhileOthersWait(many, many::passTurn, waiting);
         }
     }
 
-    private void assertReceivingWhileOthersWait(RequestThreads many, int waiting) throws Exception {
+    /** As in libfuse, which waits for a path. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 9, 100})
+    void shouldReceiveRequestsWhileOthersWaitUnannounced(int waiting) throws Exception {
+        RequestThreads all = RequestThreads.ofWaitingBinding(Path.of("/mnt"));
+        assertReceivingWhileOthersWait(all, () -> {}, waiting);
+    }
+
+    private void assertReceivingWhileOthersWait(
+            RequestThreads many, Runnable beforeWait, int waiting) throws Exception {
         // given
         CountDownLatch answeredAtOnce = new CountDownLatch(1);
         CountDownLatch mayAnswer = new CountDownLatch(1);
@@ -144,12 +153,7 @@ class RequestThreadsTest {
                 () -> {
                     opened.incrementAndGet();
                     return new WaitingRequests(
-                            requests,
-                            many::passTurn,
-                            answeredAtOnce,
-                            mayAnswer,
-                            answeredLater,
-                            opened);
+                            requests, beforeWait, answeredAtOnce, mayAnswer, answeredLater, opened);
                 });
 
         // when

@@ -12,8 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Workplace;
-import org.jpmxcfs.fuse.mount.kernel.KernelMount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
+import org.jpmxcfs.fuse.mount.libfuse2.FuseMount;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFile;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A mount whose writes wait, as they do in a cluster that has lost a node. */
 @Timeout(600)
@@ -56,8 +56,8 @@ class WaitingChangesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {9, 100})
-    void shouldAnswerReadsWhileChangesWait(int count) throws Exception {
+    @CsvSource({"KERNEL, 9", "KERNEL, 100", "LIBFUSE, 9", "LIBFUSE, 100"})
+    void shouldAnswerReadsWhileChangesWait(Binding binding, int count) throws Exception {
         // given
         CountDownLatch waiting = new CountDownLatch(count);
         CountDownLatch majority = new CountDownLatch(1);
@@ -65,7 +65,7 @@ class WaitingChangesIT {
             apply(new Mutation.Create(Location.of("" + i)));
         }
         Path mountPoint = Files.createDirectory(place.resolve("mnt"));
-        KernelMount mount = mount(mountPoint, new Order(waiting, majority));
+        Mount mount = mount(binding, mountPoint, new Order(waiting, majority));
         try {
             CompletableFuture<String> written =
                     CompletableFuture.supplyAsync(() -> bash(WRITERS.formatted(mountPoint, count)));
@@ -88,7 +88,7 @@ class WaitingChangesIT {
         return CommandRun.of("bash", "-c", script).out().strip();
     }
 
-    private KernelMount mount(Path mountPoint, Sequencer order) throws IOException {
+    private Mount mount(Binding binding, Path mountPoint, Sequencer order) throws IOException {
         TreeOperations operations =
                 new TreeOperations(
                         () -> tree,
@@ -98,6 +98,9 @@ class WaitingChangesIT {
                         "node1",
                         0,
                         ChmodPolicy.STRICT);
+        if (binding == Binding.LIBFUSE) {
+            return FuseMount.mount(mountPoint, operations, true, 0, ChangeScope.SHARED);
+        }
         return new KernelMounting(
                         operations,
                         order,

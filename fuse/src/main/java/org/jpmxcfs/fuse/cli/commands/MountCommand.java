@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.node.Mounted;
 import org.jpmxcfs.fuse.node.Node;
@@ -115,9 +116,10 @@ public final class MountCommand extends PrintingCommand {
             names = "--binding",
             paramLabel = "auto|kernel|libfuse",
             defaultValue = "auto",
-            hidden = true,
-            description = "Has no effect: every mount uses the kernel's own protocol.")
-    private String binding;
+            description =
+                    "Interface to the kernel: 'kernel' for its own protocol, with caching, or "
+                            + "'libfuse'; 'auto' takes 'kernel' from Linux 6.6 on (default: ${DEFAULT-VALUE}).")
+    private Binding binding;
 
     @Option(
             names = "--flush-delay",
@@ -208,9 +210,6 @@ public final class MountCommand extends PrintingCommand {
             LogSetup.useSystemLog();
         }
         LogSetup.setDebug(services.isDebug());
-        if (binding.equals("libfuse")) {
-            LOG.warn("--binding has no effect: every mount uses the kernel's own protocol");
-        }
         HeapLimit.begin();
         try (StopOnSignal stop = StopOnSignal.begin()) {
             if (at == null) {
@@ -316,7 +315,7 @@ public final class MountCommand extends PrintingCommand {
                         ? Optional.empty()
                         : Optional.of(
                                 new NodeConfig.Mount(
-                                        mountPoint.path(), group, chmod, movesStrayFiles)),
+                                        mountPoint.path(), group, chmod, movesStrayFiles, binding)),
                 Optional.empty(),
                 services.config(noIpc ? Optional.empty() : Optional.of(ipcService)),
                 new NodeConfig.Machine(

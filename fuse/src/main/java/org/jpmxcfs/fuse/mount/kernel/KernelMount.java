@@ -11,6 +11,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
 import org.jpmxcfs.fuse.mount.ChangeScope;
+import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.RequestThreads;
 import org.jpmxcfs.fuse.mount.kernel.protocol.FuseRequest;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Negotiation;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * A mounted file system that serves {@code /dev/fuse} itself. The kernel caches what {@link
  * KernelCache} allows, which must be notified of each change as a {@link TreeListener}.
  */
-public final class KernelMount implements AutoCloseable {
+public final class KernelMount implements Mount {
     private static final Logger LOG = LoggerFactory.getLogger(KernelMount.class);
 
     // A thread that waits for Corosync also handles its events, and Corosync's libraries use 1 MiB
@@ -312,15 +313,12 @@ public final class KernelMount implements AutoCloseable {
         };
     }
 
-    /** Waits until the mount is gone, because it was unmounted or closed. */
+    @Override
     public void awaitGone() throws InterruptedException {
         threads.awaitEnd();
     }
 
-    /**
-     * Detaches the mount and waits, for a bounded time, until the requests in progress are
-     * answered. Files and directories that are still open fail with an error then.
-     */
+    /** {@inheritDoc} Files and directories that are still open fail with an error then. */
     @Override
     public void close() {
         own.detach(threads.areWithoutMount()); // first, so that no new client can come

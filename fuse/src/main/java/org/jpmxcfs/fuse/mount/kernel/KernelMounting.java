@@ -43,6 +43,11 @@ public record KernelMounting(
     private static final long MS_NOSUID = 2;
     private static final long MS_NODEV = 4;
 
+    /** Whether the running kernel is new enough for this binding: Linux 6.6. */
+    public static boolean isSupported() {
+        return KernelVersion.RUNNING.isSupported();
+    }
+
     /**
      * Mounts and starts to serve. The mount is usable when this returns.
      *
@@ -68,7 +73,7 @@ public record KernelMounting(
                                 + agreed.minor()
                                 + " and 7."
                                 + Negotiation.MINOR_MIN
-                                + " is needed: Linux 4.20");
+                                + " is needed; mount with --binding=libfuse");
             }
             NameCaching names = NameCaching.of(changes, kernel);
             KillNotes notes = KillNotes.begin(notesDirectory(names, kernel));

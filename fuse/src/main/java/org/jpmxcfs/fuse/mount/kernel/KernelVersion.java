@@ -31,6 +31,14 @@ record KernelVersion(int major, int minor) {
         return (major > 0 && !isFrom(6, 19)) || equals(NEWEST_TESTED);
     }
 
+    /**
+     * Whether the kernel supports everything that {@link KernelMount} needs. Older kernels cannot
+     * map a file whose reads bypass the page cache.
+     */
+    boolean isSupported() {
+        return isFrom(6, 6);
+    }
+
     /** Whether the kernel can repeat the requests that a killed process has not answered. */
     boolean canRepeatRequests() {
         return isFrom(6, 9);

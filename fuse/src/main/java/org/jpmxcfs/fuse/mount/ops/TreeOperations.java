@@ -46,7 +46,6 @@ public class TreeOperations {
 
     private static final Location LOCKS = Location.of(TreePaths.LOCKS);
     private static final int LAG_SECONDS_MAX = 5; // a request may have waited in a queue
-    private static final int BLOCK_BYTES = 4096;
     private static final int ROOT_UID = 0;
     private static final int UNCHANGED = -1;
 
@@ -59,9 +58,6 @@ public class TreeOperations {
     private final int ownerGid;
     private final ChmodPolicy chmodPolicy;
     private volatile Runnable beforeWait = () -> {};
-
-    /** The size of all files, and the number of entries with the root, each with its limit. */
-    public record Usage(long bytes, long bytesMax, long entries, long entriesMax) {}
 
     /**
      * Serves the present tree and changes it through {@code sequencer}.
@@ -135,7 +131,7 @@ public class TreeOperations {
                     mode,
                     1,
                     entry.size(),
-                    blocks(entry),
+                    blocks(entry.size()),
                     entry.mtime());
         }
         return 0;
@@ -357,10 +353,12 @@ public class TreeOperations {
         return Errnos.result(sequencer.sync());
     }
 
-    public Usage usage() {
+    public TreeUsage usage() {
         Tree tree = trees.get();
-        return new Usage(
-                tree.totalBytes(), Limits.TREE_BYTES_MAX, tree.nodeCount(), Limits.TREE_NODES_MAX);
+        long blocks = blocks(Limits.TREE_BYTES_MAX);
+        long entries = Limits.TREE_NODES_MAX;
+        return new TreeUsage(
+                blocks, blocks - blocks(tree.totalBytes()), entries, entries - tree.nodeCount());
     }
 
     /** Sets what a thread does before it waits for the disk or for other nodes. */
@@ -502,8 +500,8 @@ public class TreeOperations {
         return count;
     }
 
-    private static long blocks(Attributes file) {
-        return (file.size() + BLOCK_BYTES - 1) / BLOCK_BYTES;
+    private static long blocks(long bytes) {
+        return (bytes + TreeUsage.BLOCK_BYTES - 1) / TreeUsage.BLOCK_BYTES;
     }
 
     // The root has inode 0 in the tree, where the others start at 2.

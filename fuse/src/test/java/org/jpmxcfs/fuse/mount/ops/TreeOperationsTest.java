@@ -173,7 +173,7 @@ class TreeOperationsTest {
         assertEquals(listed, list("dir"));
         assertEquals("nodes/node1", operations.linkTarget(Location.of("local")));
         assertTrue(operations.open(Location.of(".rrd"), READ_ONLY) > 0);
-        assertTrue(operations.usage().bytes() > 0);
+        assertTrue(operations.usage().blocksFree() < operations.usage().blocks());
         assertEquals(0, operations.sync());
     }
 

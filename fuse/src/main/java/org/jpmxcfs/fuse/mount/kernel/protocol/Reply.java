@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jpmxcfs.fuse.mount.ops.DirectoryEntry;
 import org.jpmxcfs.fuse.mount.ops.FileStatus;
-import org.jpmxcfs.fuse.mount.ops.TreeOperations.Usage;
+import org.jpmxcfs.fuse.mount.ops.TreeUsage;
 
 /**
  * An answer, built in place in the buffer that it is sent from. Call {@link #begin}, then the
@@ -29,8 +29,6 @@ public final class Reply {
     /** The kernel need not report closed descriptors. */
     public static final int OPEN_NO_FLUSH = 1 << 5;
 
-    private static final int BLOCK_BYTES = 4096;
-    private static final int NAME_MAX_SHOWN = 256; // as pmxcfs reports it
     private static final int STATFS_BYTES = 80;
     private static final int ATTRIBUTES_BYTES = 88; // struct fuse_attr
     private static final int ENTRY_BYTES = 40 + ATTRIBUTES_BYTES;
@@ -136,13 +134,13 @@ public final class Reply {
     }
 
     /** STATFS. */
-    public void putUsage(Usage usage) {
+    public void putUsage(TreeUsage usage) {
         int start = bytes.position();
-        long blocks = usage.bytesMax() / BLOCK_BYTES;
-        long blocksFree = blocks - (usage.bytes() + BLOCK_BYTES - 1) / BLOCK_BYTES;
-        bytes.putLong(blocks).putLong(blocksFree).putLong(blocksFree);
-        bytes.putLong(usage.entriesMax()).putLong(usage.entriesMax() - usage.entries());
-        bytes.putInt(BLOCK_BYTES).putInt(NAME_MAX_SHOWN).putInt(BLOCK_BYTES);
+        bytes.putLong(usage.blocks()).putLong(usage.blocksFree()).putLong(usage.blocksFree());
+        bytes.putLong(usage.entries()).putLong(usage.entriesFree());
+        bytes.putInt(TreeUsage.BLOCK_BYTES)
+                .putInt(TreeUsage.NAME_BYTES_MAX)
+                .putInt(TreeUsage.BLOCK_BYTES);
         fill(STATFS_BYTES - (bytes.position() - start));
     }
 
@@ -198,6 +196,6 @@ public final class Reply {
         bytes.putLong(status.mtime).putLong(status.mtime).putLong(status.mtime);
         bytes.putInt(0).putInt(0).putInt(0); // nanoseconds
         bytes.putInt(status.mode).putInt(status.links).putInt(0).putInt(ownerGid);
-        bytes.putInt(0).putInt(BLOCK_BYTES).putInt(0);
+        bytes.putInt(0).putInt(TreeUsage.BLOCK_BYTES).putInt(0);
     }
 }

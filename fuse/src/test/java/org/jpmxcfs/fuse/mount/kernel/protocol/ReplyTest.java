@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jpmxcfs.fuse.mount.ops.DirectoryEntry;
 import org.jpmxcfs.fuse.mount.ops.FileStatus;
-import org.jpmxcfs.fuse.mount.ops.TreeOperations.Usage;
+import org.jpmxcfs.fuse.mount.ops.TreeUsage;
 import org.junit.jupiter.api.Test;
 
 /** Answers have the sizes and places that {@code linux/fuse.h} gives their fields. */
@@ -55,7 +55,7 @@ class ReplyTest {
         reply.putCount(1);
         assertEquals(16 + 8, reply.finish(1));
         reply.begin();
-        reply.putUsage(new Usage(1, 1, 1, 1));
+        reply.putUsage(new TreeUsage(1, 1, 1, 1));
         assertEquals(16 + 80, reply.finish(1));
         reply.begin();
         reply.putNoEntry(1);
