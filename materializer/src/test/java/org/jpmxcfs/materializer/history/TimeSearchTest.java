@@ -20,41 +20,41 @@ class TimeSearchTest {
      *
      * @param trueMillis when it was written, which nobody knows
      */
-    private record Dated(long trueMillis, long entryMillis) {}
+    private record Dated(int node, long segment, long trueMillis, long entryMillis) {}
 
     @Test
     void shouldFindTheLastEntryAtATime() {
         // given
-        write(0, 0, 1, 2, 3);
+        write(1, 1, 0, 0, 1, 2, 3);
 
         // when, then
         assertEquals(2, find(1));
         assertEquals(3, find(2.5));
         assertEquals(4, find(90));
-        assertEquals(Timeline.TimeSearch.NONE, find(-1));
+        assertEquals(TimeSearch.NONE, find(-1));
     }
 
     @Test
     void shouldNotTakeAStartWithAClockInThePastForThePast() {
         // given
-        write(0, 0, 10, 20, 30);
-        write(-YEAR, 40, 41);
-        write(0, 42, 50);
+        write(1, 1, 0, 0, 10, 20, 30);
+        write(1, 2, -YEAR, 40, 41);
+        write(1, 2, 0, 42, 50);
 
         // when, then: also if nothing else was changed since that time
         assertEquals(2, find(15));
         assertEquals(4, find(35));
         assertEquals(7, find(45));
-        assertEquals(Timeline.TimeSearch.NONE, find(-5));
+        assertEquals(TimeSearch.NONE, find(-5));
         assertEquals(8, find(60));
     }
 
     @Test
     void shouldNotTakeAStartWithAClockAnHourAheadForTheFuture() {
         // given
-        write(0, 0, 10);
-        write(60 * MINUTE, 20, 21);
-        write(0, 22, 30, 50);
+        write(1, 1, 0, 0, 10);
+        write(1, 2, 60 * MINUTE, 20, 21);
+        write(1, 2, 0, 22, 30, 50);
 
         // when, then
         assertEquals(6, find(40));
@@ -64,9 +64,9 @@ class TimeSearchTest {
     @Test
     void shouldFollowAClockThatWasSetRightBeforeTheNextStart() {
         // given
-        write(0, 0, 10);
-        write(60 * MINUTE, 20, 21);
-        write(0, 22, 30, 50);
+        write(1, 1, 0, 0, 10);
+        write(1, 2, 60 * MINUTE, 20, 21);
+        write(1, 3, 0, 22, 30, 50);
 
         // when, then
         assertEquals(6, find(40));
@@ -75,19 +75,40 @@ class TimeSearchTest {
     @Test
     void shouldIgnoreAClockBeyondThePresent() {
         // given
-        write(0, 0, 10);
-        write(70 * YEAR, 20);
-        write(0, 30, 50);
+        write(1, 1, 0, 0, 10);
+        write(1, 1, 70 * YEAR, 20);
+        write(1, 1, 0, 30, 50);
 
         // when, then
         assertEquals(4, find(40));
     }
 
     @Test
+    void shouldLeaveOutAMistakeAlthoughTheNodeThatIsBehindWritesMore() {
+        // given: an edit on node 1 at minute 65, and node 2 ten minutes behind
+        write(1, 1, 0, 0, 62, 65);
+        write(2, 1, -10 * MINUTE, 65.2, 65.4, 65.6, 65.8, 66);
+
+        // when, then
+        assertEquals(2, find(63));
+    }
+
+    @Test
+    void shouldNotTakeManyEntriesOfAClockInThePastForThePast() {
+        // given
+        write(1, 1, 0, 0, 10, 20);
+        write(1, 2, -YEAR, 40, 41, 42, 43, 44);
+        write(1, 2, 0, 45, 50);
+
+        // when, then
+        assertEquals(2, find(15));
+    }
+
+    @Test
     void shouldLeaveOutAMistakeAlthoughTheOtherNodeIsBehind() {
         // given: an edit on node 1 at minute 65, and node 2 ten minutes behind
-        write(0, 0, 62, 65);
-        write(-10 * MINUTE, 65.5, 66);
+        write(1, 1, 0, 0, 62, 65);
+        write(2, 1, -10 * MINUTE, 65.5, 66);
 
         // when, then
         assertEquals(2, find(63));
@@ -126,14 +147,15 @@ class TimeSearchTest {
             int node = 1 + entries.size() % 3; // so none is silent for more than 9 s
             boolean isWrong = node == wrong && (isAlways || now >= since && now < until);
             long skew = node * 500L;
-            entries.add(new Dated(now, now + skew + (isWrong ? error : 0)));
+            long segment = wrong == 1 && now >= since ? 2 : 1; // the journal is that of node 1
+            entries.add(new Dated(node, segment, now, now + skew + (isWrong ? error : 0)));
         }
     }
 
-    private void write(long aheadMillis, double... minutes) {
+    private void write(int node, long segment, long aheadMillis, double... minutes) {
         for (double minute : minutes) {
             long now = START + (long) (minute * MINUTE);
-            entries.add(new Dated(now, now + aheadMillis));
+            entries.add(new Dated(node, segment, now, now + aheadMillis));
         }
     }
 
@@ -142,10 +164,10 @@ class TimeSearchTest {
     }
 
     private long find(long timeMillis, long futureMillis) {
-        Timeline.TimeSearch search = new Timeline.TimeSearch(timeMillis, futureMillis);
+        TimeSearch search = new TimeSearch(timeMillis, futureMillis);
         for (int i = 0; i < entries.size(); i++) {
             Dated entry = entries.get(i);
-            search.add(i + 1, entry.entryMillis);
+            search.add(i + 1, entry.node, entry.entryMillis, entry.segment);
         }
         return search.found();
     }
