@@ -143,7 +143,7 @@ public final class AtomicWrites {
     }
 
     /** Whether two paths differ in their last names only. */
-    static boolean isInOneDirectory(String path, String other) {
+    private static boolean isInOneDirectory(String path, String other) {
         int slash = path.lastIndexOf('/');
         return slash == other.lastIndexOf('/') && path.regionMatches(0, other, 0, slash + 1);
     }

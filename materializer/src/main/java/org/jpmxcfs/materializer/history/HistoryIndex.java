@@ -6,8 +6,12 @@ import java.nio.BufferUnderflowException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.RecordPosition;
@@ -30,11 +34,15 @@ public final class HistoryIndex {
     static final String STATE = ".state";
     private static final Logger LOG = LoggerFactory.getLogger(HistoryIndex.class);
 
+    /** Parts that keep the changes which they have returned. */
+    private static final int USED_PARTS_MAX = 64;
+
     private final Path directory;
     private final UUID journalId;
     private final long floor;
     private final List<IndexPart> parts; // oldest first
     private final Timeline journal; // from which omitted changes are read; null before that
+    private final Set<IndexPart> usedParts = new LinkedHashSet<>(); // oldest first
     private IndexPart completed; // the last part that was read from the journal
     private IndexPart complete; // that part with all its changes
 
@@ -92,6 +100,7 @@ public final class HistoryIndex {
     void add(IndexPart next, IndexPart before) {
         if (before != null) {
             parts.remove(before);
+            usedParts.remove(before);
         }
         parts.add(next);
     }
@@ -154,6 +163,11 @@ public final class HistoryIndex {
     /** The part with all its changes if it is damaged, or omits some that are needed. */
     private IndexPart complete(IndexPart part, boolean isOmitted) {
         if (part.isIntact() && !isOmitted) {
+            if (usedParts.add(part) && usedParts.size() > USED_PARTS_MAX) {
+                IndexPart oldest = usedParts.iterator().next();
+                oldest.forget();
+                usedParts.remove(oldest);
+            }
             return part;
         }
         if (completed != part) {
@@ -286,6 +300,22 @@ public final class HistoryIndex {
         return complete(part, isOmitted).within(name).stream()
                 .filter(change -> change.index() > floor)
                 .toList();
+    }
+
+    /**
+     * The newest wanted renames in a directory, at any depth, newest first. Those that rewrote a
+     * file may be omitted.
+     */
+    List<PathChange> renames(String name, long before, int max, Predicate<PathChange> isWanted) {
+        List<PathChange> found = new ArrayList<>();
+        for (int i = parts.size() - 1; i >= 0 && found.size() < max; i--) {
+            complete(parts.get(i), false).renamesWithin(name).stream()
+                    .filter(rename -> rename.index() > floor && rename.index() < before)
+                    .filter(isWanted)
+                    .forEach(found::add);
+        }
+        found.sort(Comparator.comparingLong(PathChange::index).reversed());
+        return found.subList(0, Math.min(max, found.size()));
     }
 
     /** An entry up to which all are older than a time; 0 if unknown. */

@@ -33,9 +33,9 @@ import org.jpmxcfs.log.util.BinarySearch;
  *
  * <p>Before anything but the range, the times and the end is read, {@link #isIntact} must be true.
  *
- * <p>After the header follow the changes in their order, the authors, and the names with the
- * changes of each. The last section locates the names by number, then lists the numbers in
- * alphabetical order.
+ * <p>After the header follow the changes in their order, the authors, the numbers of those whose
+ * changes are omitted, and the names with the changes of each. The last section locates the names
+ * by number, then lists the numbers in alphabetical order.
  *
  * <p>Files that services rewrite all the time make up nearly all changes of an idle cluster. A
  * stored part omits their changes; {@link HistoryIndex} reads the entries again if they are needed.
@@ -46,16 +46,19 @@ final class IndexPart {
 
     static final RecordPosition UNKNOWN = new RecordPosition(0, 0);
 
-    private static final int MAGIC = 0x3549_504a; // "JPI5"
+    private static final int MAGIC = 0x3449_504a; // "JPI4"
     private static final int JOURNAL_AT = 8; // after magic and checksum
     private static final int RANGE_AT = JOURNAL_AT + 2 * Long.BYTES;
-    private static final int AUTHORS_AT = RANGE_AT + 6 * Long.BYTES;
-    private static final int NAME_COUNT_AT = AUTHORS_AT + Integer.BYTES;
+    private static final int AUTHORS_AT = RANGE_AT + 7 * Long.BYTES;
+    private static final int OMITTED_AT = AUTHORS_AT + Integer.BYTES;
+    private static final int NAMES_AT = OMITTED_AT + Integer.BYTES;
+    private static final int NAME_COUNT_AT = NAMES_AT + Integer.BYTES;
     private static final int LENGTH_AT = NAME_COUNT_AT + Integer.BYTES;
     private static final int HEADER_BYTES = LENGTH_AT + Integer.BYTES;
 
     // The first byte of a change holds the ordinal of its PathChange.Kind and these flags.
     private static final int KIND = 0x0f;
+    private static final int HAS_REQUEST = 0x10;
     private static final int REPLACES = 0x20;
     private static final int WHOLE = 0x40;
     private static final int HAS_TARGET = 0x80;
@@ -65,21 +68,20 @@ final class IndexPart {
     private static final int IS_OMITTED = 2;
     private static final int COUNT_SHIFT = 2;
 
+    private static final int UNKNOWN_AUTHOR = 0; // its number; it has no process
+
     private final ByteBuffer bytes;
-    private final int authorsAt;
     private final int nameCount;
     private final int placesAt; // of the names, by number
     private List<Author> authors; // null until the part was checked
     private final List<Author> omittedAuthors = new ArrayList<>();
-    private String lastName; // the last one that was looked up, with its changes
-    private List<LocatedChange> lastChanges;
+    private final Map<String, List<LocatedChange>> lookedUp = new HashMap<>(); // by name
 
     /** A change with what is needed to read its content. */
     record LocatedChange(PathChange change, RecordPosition place, boolean isWhole) {}
 
     private IndexPart(ByteBuffer bytes) {
         this.bytes = bytes;
-        this.authorsAt = bytes.getInt(AUTHORS_AT);
         this.nameCount = bytes.getInt(NAME_COUNT_AT);
         this.placesAt = bytes.limit() - 2 * nameCount * Integer.BYTES;
     }
@@ -90,15 +92,15 @@ final class IndexPart {
      */
     boolean isIntact() {
         if (authors == null && bytes.getInt(Integer.BYTES) == checksum(bytes)) {
-            authors = new ArrayList<>();
-            ByteBuffer in = bytes.duplicate().position(authorsAt);
-            for (long left = PackedNumbers.get(in); left > 0; left--) {
+            authors = new ArrayList<>(List.of(Author.UNKNOWN));
+            ByteBuffer in = bytes.duplicate().position(bytes.getInt(AUTHORS_AT));
+            while (in.position() < bytes.getInt(OMITTED_AT)) {
                 int uid = (int) PackedNumbers.get(in);
                 int loginUid = (int) PackedNumbers.get(in);
                 String program = PackedNumbers.text(in);
                 authors.add(new Author(uid, loginUid, 0, program, PackedNumbers.text(in), ""));
             }
-            for (long left = PackedNumbers.get(in); left > 0; left--) {
+            while (in.position() < bytes.getInt(NAMES_AT)) {
                 omittedAuthors.add(authors.get((int) PackedNumbers.get(in)));
             }
         }
@@ -163,6 +165,11 @@ final class IndexPart {
 
     /** The latest request time of its entries, in milliseconds since 1970. */
     long newestMillis() {
+        return bytes.getLong(RANGE_AT + 6 * Long.BYTES);
+    }
+
+    /** The time to which those of the changes are relative. */
+    private long startMillis() {
         return bytes.getLong(RANGE_AT + 5 * Long.BYTES);
     }
 
@@ -186,21 +193,35 @@ final class IndexPart {
         return BinarySearch.firstFrom(changes.size(), i -> changes.get(i).change().index() < index);
     }
 
-    /** The changes of a name, oldest first. */
+    /** The changes of a name, oldest first. They are kept: a search asks once for each of them. */
     List<LocatedChange> changesOf(String name) {
-        if (!name.equals(lastName)) {
-            int place = firstNameFrom(name);
-            IntStream rows = isName(place, name) ? rowsOf(place) : IntStream.empty();
-            lastChanges = located(rows, name).toList();
-            lastName = name;
-        }
-        return lastChanges;
+        return lookedUp.computeIfAbsent(name, this::read);
+    }
+
+    private List<LocatedChange> read(String name) {
+        int place = firstNameFrom(name);
+        return isName(place, name) ? located(rowsOf(place), name).toList() : List.of();
+    }
+
+    /** Releases the changes that it has returned by name. */
+    void forget() {
+        lookedUp.clear();
     }
 
     /** The changes of a directory and everything below it, oldest first. */
     List<PathChange> within(String directory) {
-        IntStream rows = namesWithin(directory).flatMap(this::rowsOf).sorted().distinct();
+        return located(rowsWithin(directory), directory).map(LocatedChange::change).toList();
+    }
+
+    /** The renames among those. */
+    List<PathChange> renamesWithin(String directory) {
+        int rename = PathChange.Kind.RENAME.ordinal();
+        IntStream rows = rowsWithin(directory).filter(row -> (bytes.get(row) & KIND) == rename);
         return located(rows, directory).map(LocatedChange::change).toList();
+    }
+
+    private IntStream rowsWithin(String directory) {
+        return namesWithin(directory).flatMap(this::rowsOf).sorted().distinct();
     }
 
     /** The changes at these positions, as those of a path. */
@@ -211,10 +232,12 @@ final class IndexPart {
     private LocatedChange located(ByteBuffer in, String seenAt) {
         int head = in.get();
         long index = firstIndex() + PackedNumbers.get(in);
-        long timeMillis = oldestMillis() + PackedNumbers.get(in);
+        long timeMillis = startMillis() + PackedNumbers.getSigned(in);
         int origin = (int) PackedNumbers.get(in);
-        Author author = authors.get((int) PackedNumbers.get(in));
-        Author by = withProcess(author, (int) PackedNumbers.get(in), PackedNumbers.text(in));
+        int author = (int) PackedNumbers.get(in);
+        int pid = author == UNKNOWN_AUTHOR ? 0 : (int) PackedNumbers.get(in);
+        String request = (head & HAS_REQUEST) == 0 ? "" : PackedNumbers.text(in);
+        Author by = withProcess(authors.get(author), pid, request);
         String path = name(in);
         String target = (head & HAS_TARGET) == 0 ? null : name(in);
         int sizeBefore = (int) PackedNumbers.getSigned(in);
@@ -267,7 +290,7 @@ final class IndexPart {
      */
     boolean changes(String name) {
         return omits(name)
-                || changesOf(name).stream()
+                || read(name).stream()
                         .anyMatch(found -> found.change().kind() != PathChange.Kind.TAKEOVER);
     }
 
@@ -460,7 +483,10 @@ final class IndexPart {
             }
             omitted.forEach(this::named);
             int authorsAt = position();
-            putAuthors(omittedAuthors);
+            authors.keySet().forEach(this::put);
+            int omittedAt = position();
+            omittedAuthors.forEach(number -> PackedNumbers.put(out, number));
+            int namesAt = position();
             int[] places = new int[names.size()];
             names.forEach(
                     (text, name) -> {
@@ -474,8 +500,9 @@ final class IndexPart {
             bytes.putLong(journalId.getLeastSignificantBits());
             bytes.putLong(part.firstIndex).putLong(lastIndex);
             bytes.putLong(end.segment()).putLong(end.offset());
-            bytes.putLong(part.oldestMillis).putLong(part.newestMillis);
-            bytes.putInt(authorsAt).putInt(places.length).putInt(length);
+            bytes.putLong(part.oldestMillis).putLong(part.oldestMillis).putLong(part.newestMillis);
+            bytes.putInt(authorsAt).putInt(omittedAt).putInt(namesAt);
+            bytes.putInt(places.length).putInt(length);
             bytes.put(out.toByteArray());
             IntStream.of(places).forEach(bytes::putInt);
             names.values().forEach(name -> bytes.putInt(name.number));
@@ -494,7 +521,9 @@ final class IndexPart {
         }
 
         private int numberOf(Author author) {
-            return authors.computeIfAbsent(withProcess(author, 0, ""), a -> authors.size());
+            return author.isKnown()
+                    ? authors.computeIfAbsent(withProcess(author, 0, ""), a -> authors.size() + 1)
+                    : UNKNOWN_AUTHOR;
         }
 
         private void put(LocatedChange located) {
@@ -502,15 +531,20 @@ final class IndexPart {
             int row = position();
             out.write(
                     change.kind().ordinal()
+                            | (change.by().apiRequest().isEmpty() ? 0 : HAS_REQUEST)
                             | (change.replaces() ? REPLACES : 0)
                             | (located.isWhole() ? WHOLE : 0)
                             | (change.target() == null ? 0 : HAS_TARGET));
             PackedNumbers.put(out, change.index() - part.firstIndex);
-            PackedNumbers.put(out, change.timeMillis() - part.oldestMillis);
+            PackedNumbers.putSigned(out, change.timeMillis() - part.oldestMillis);
             PackedNumbers.put(out, Integer.toUnsignedLong(change.origin()));
             PackedNumbers.put(out, numberOf(change.by()));
-            PackedNumbers.put(out, Integer.toUnsignedLong(change.by().pid()));
-            PackedNumbers.put(out, change.by().apiRequest());
+            if (change.by().isKnown()) {
+                PackedNumbers.put(out, Integer.toUnsignedLong(change.by().pid()));
+            }
+            if (!change.by().apiRequest().isEmpty()) {
+                PackedNumbers.put(out, change.by().apiRequest());
+            }
             putName(change.path(), row);
             if (change.target() != null) {
                 putName(change.target(), row);
@@ -550,16 +584,11 @@ final class IndexPart {
             PackedNumbers.put(out, name.number);
         }
 
-        private void putAuthors(Set<Integer> omitted) {
-            PackedNumbers.put(out, authors.size());
-            for (Author author : authors.keySet()) {
-                PackedNumbers.put(out, Integer.toUnsignedLong(author.uid()));
-                PackedNumbers.put(out, Integer.toUnsignedLong(author.loginUid()));
-                PackedNumbers.put(out, author.program());
-                PackedNumbers.put(out, author.apiUser());
-            }
-            PackedNumbers.put(out, omitted.size());
-            omitted.forEach(number -> PackedNumbers.put(out, number));
+        private void put(Author author) {
+            PackedNumbers.put(out, Integer.toUnsignedLong(author.uid()));
+            PackedNumbers.put(out, Integer.toUnsignedLong(author.loginUid()));
+            PackedNumbers.put(out, author.program());
+            PackedNumbers.put(out, author.apiUser());
         }
 
         private void put(String text, Name name, boolean isOmitted) {

@@ -151,6 +151,16 @@ public final class LiveHistory implements AutoCloseable {
     }
 
     /**
+     * The newest wanted renames in a directory, at any depth, newest first. All of the history is
+     * searched, but none of its entries are read: those that rewrote a file may be left out.
+     */
+    public List<PathChange> renames(
+            String directory, long before, int max, Predicate<PathChange> isWanted)
+            throws IOException {
+        return read(() -> index.renames(directory, before, max, isWanted));
+    }
+
+    /**
      * Passes changes of a path to a consumer, oldest first, until it returns false. Those up to one
      * entry and after another, and unwanted ones, may be left out. There may be millions, which are
      * not all in memory at once.
@@ -236,8 +246,12 @@ public final class LiveHistory implements AutoCloseable {
 
     /** The transfers of the whole state, oldest first. */
     public List<PathChange> transfers() throws IOException {
-        Selection ofNoFile = new Selection(by -> true, path -> false);
-        return changesOf("", Long.MAX_VALUE, Integer.MAX_VALUE, ofNoFile);
+        return read(
+                () ->
+                        index.parts().stream()
+                                .flatMap(part -> index.changesOf(part, ""))
+                                .filter(change -> change.takeover() != null)
+                                .toList());
     }
 
     /**

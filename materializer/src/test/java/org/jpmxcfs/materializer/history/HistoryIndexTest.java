@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -340,6 +341,47 @@ class HistoryIndexTest {
             for (String name : List.of("status", "status.tmp.7", "a100", "")) {
                 assertSameHistory(plain, indexed, name, 0);
             }
+        }
+    }
+
+    @Test
+    void shouldFindMovesBeforeAndAmongStatusFilesWithoutReadingEntries() throws IOException {
+        // given a move before the index's parts of status files, one in them, and one after them
+        indexing = indexer(10);
+        for (String directory : List.of("n", "n/a", "n/b")) {
+            append(new Mutation.MakeDirectory(Location.of(directory)));
+        }
+        append(new Mutation.Create(Location.of("n/a/guest")));
+        append(new Mutation.Rename(Location.of("n/a/guest"), Location.of("n/b/guest")));
+        rewriteStatus(4 * PART_ENTRIES);
+        append(new Mutation.Rename(Location.of("n/b/guest"), Location.of("n/a/guest")));
+        rewriteStatus(8 * PART_ENTRIES);
+        build();
+        append(new Mutation.Rename(Location.of("n/a/guest"), Location.of("n/b/guest")));
+        rewriteStatus(journal.lastIndex() + 20);
+
+        // then
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"));
+                Timeline indexed = past(from);
+                LiveHistory history =
+                        LiveHistory.open(indexed, indexed.lastIndex(), ProgressListener.NONE)) {
+            assertTrue(indexed.historyIndex().parts().get(1).omits("n/a/status"));
+            Predicate<PathChange> isMove = rename -> rename.path().endsWith("guest");
+            List<PathChange> all = history.renames("n", Long.MAX_VALUE, 9, isMove);
+            assertEquals(
+                    List.of("n/b/guest", "n/a/guest", "n/b/guest"),
+                    all.stream().map(PathChange::target).toList());
+            assertEquals(all.subList(0, 2), history.renames("n", Long.MAX_VALUE, 2, isMove));
+            assertEquals(all.subList(2, 3), history.renames("n", all.get(1).index(), 9, isMove));
+        }
+    }
+
+    /** Rewrites a status file as Proxmox's tools do, up to an entry or a little further. */
+    private void rewriteStatus(long index) throws IOException {
+        Location temporary = Location.of("n/a/status.tmp.7");
+        while (journal.lastIndex() < index) {
+            append(new Mutation.Create(temporary));
+            append(new Mutation.Rename(temporary, Location.of("n/a/status")));
         }
     }
 

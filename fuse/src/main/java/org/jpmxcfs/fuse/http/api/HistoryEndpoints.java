@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.Selection;
@@ -36,50 +37,40 @@ record HistoryEndpoints(
 
     private static final int AUTHOR_LENGTH_MAX = 100;
 
-    /** Changes that match, newest first, and the entry before which the next page begins. */
-    private record Page(List<PathChange> changes, Long next, NodeNames nodes) {}
-
-    private Page page(
-            ApiRequest request,
-            String path,
-            boolean isBySteps,
-            ChangeFilter filter,
-            Predicate<PathChange> isWanted)
-            throws IOException {
-        int limit = request.limit();
-        long before = request.number("before").orElse(Long.MAX_VALUE);
-        return recentChanges.queryChanges(
-                history -> {
-                    EditSearch search = new EditSearch(history, path, isBySteps, STEPS_MAX);
-                    List<PathChange> found =
-                            new ArrayList<>(search.newest(before, limit + 1, filter, isWanted));
-                    Collections.reverse(found);
-                    Long next = search.reached() > 0 ? (Long) search.reached() : null;
-                    if (found.size() > limit) {
-                        found.remove(limit);
-                        next = found.get(limit - 1).index();
-                    }
-                    return new Page(found, next, history.nodes());
-                });
-    }
-
     WebResponse history(ApiRequest request) throws IOException {
         String path = request.path();
+        int limit = request.limit();
+        long before = request.number("before").orElse(Long.MAX_VALUE);
+        boolean isBySteps = !request.flag("edits");
         ChangeFilter filter =
                 new ChangeFilter(
                         request.moment("since"),
                         request.moment("until"),
                         request.text("by", AUTHOR_LENGTH_MAX),
                         files(request, path).and(request::maySee));
-        Page page = page(request, path, !request.flag("edits"), filter, request::maySee);
-        ObjectNode answer = ApiJson.object().put("private", TreePaths.isSecret(path));
-        ArrayNode changes = answer.putArray("changes");
-        page.changes.forEach(change -> changes.add(json(change, page)));
-        return ApiJson.answer(answer.put("next", page.next));
+        return recentChanges.queryChanges(
+                history -> {
+                    EditSearch search = new EditSearch(history, path, isBySteps, STEPS_MAX);
+                    List<PathChange> found =
+                            new ArrayList<>(
+                                    search.newest(before, limit + 1, filter, request::maySee));
+                    Collections.reverse(found);
+                    ObjectNode answer = ApiJson.object().put("private", TreePaths.isSecret(path));
+                    ArrayNode changes = answer.putArray("changes");
+                    NodeNames nodes = history.nodes();
+                    found.stream().limit(limit).forEach(change -> changes.add(json(change, nodes)));
+                    return ApiJson.answer(answer.put("next", next(found, limit, search.reached())));
+                });
     }
 
-    private ObjectNode json(PathChange change, Page page) {
-        return names.addTo(PathChangeJson.of(change, page.nodes));
+    /** The entry before which the next page begins; null if there is none. */
+    private static Long next(List<PathChange> newestFirst, int limit, long reached) {
+        long next = newestFirst.size() > limit ? newestFirst.get(limit - 1).index() : reached;
+        return next > 0 ? next : null;
+    }
+
+    private ObjectNode json(PathChange change, NodeNames nodes) {
+        return names.addTo(PathChangeJson.of(change, nodes));
     }
 
     private static Predicate<String> files(ApiRequest request, String path) throws Problem {
@@ -87,23 +78,29 @@ record HistoryEndpoints(
     }
 
     WebResponse moves(ApiRequest request) throws IOException {
-        ChangeFilter ofGuests = ChangeFilter.ALL.of(path -> GuestPath.parse(path) != null);
-        Page page = page(request, "nodes", true, ofGuests, HistoryEndpoints::isMigration);
+        int limit = request.limit();
+        long before = request.number("before").orElse(Long.MAX_VALUE);
+        List<PathChange> found =
+                recentChanges.queryChanges(
+                        history ->
+                                history.renames(
+                                        "nodes", before, limit + 1, HistoryEndpoints::isMigration));
+        NodeNames nodes = recentChanges.queryChanges(LiveHistory::nodes);
         ObjectNode answer = ApiJson.object();
         ArrayNode moves = answer.putArray("moves");
-        for (PathChange change : page.changes) {
+        for (PathChange change : found.subList(0, Math.min(limit, found.size()))) {
             GuestPath to = GuestPath.parse(change.target());
             moves.addObject()
                     .put("guest", to.id())
                     .put("from", Names.toText(GuestPath.parse(change.path()).node()))
                     .put("to", Names.toText(to.node()))
-                    .set("change", json(change, page));
+                    .set("change", json(change, nodes));
         }
-        return ApiJson.answer(answer.put("next", page.next));
+        return ApiJson.answer(answer.put("next", next(found, limit, 0)));
     }
 
     private static boolean isMigration(PathChange change) {
-        GuestPath from = change.target() == null ? null : GuestPath.parse(change.path());
+        GuestPath from = GuestPath.parse(change.path());
         GuestPath to = from == null ? null : GuestPath.parse(change.target());
         return to != null && !to.node().equals(from.node());
     }
