@@ -111,7 +111,7 @@ final class RedactionRun {
     private boolean endsTouchedTransfer(Entry entry) {
         Mutation part = entry.mutation();
         if (part instanceof Transfer.Begun begun) {
-            long time = entry.timeMillis(); // by the clock of the node that requested the removal
+            long time = entry.timeMillis();
             isTransferTouched =
                     time >= redaction.fromMillis() && time <= redaction.toMillis()
                             || redaction.isInVersion(begun.version());

@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.history.EditContents;
 import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
@@ -139,18 +140,24 @@ public final class RedactionSearch {
     public static Sought linesOf(OpenPast past, String path, long index) throws IOException {
         Timeline timeline = past.timeline();
         timeline.requireHeld(index);
+        List<PathChange> steps = past.changesOf(path);
         List<PathChange> edits =
-                EditGrouping.of(past.changesOf(path)).stream()
-                        .filter(edit -> edit.firstIndex() <= index)
-                        .toList();
+                EditGrouping.of(steps).stream().filter(edit -> edit.firstIndex() <= index).toList();
         Set<String> lines = new HashSet<>();
         long before = timeline.baseIndex();
         if (edits.isEmpty()) { // it was written before the history begins
             lines.addAll(lines(content(past, path, before)));
         } else {
             PathChange edit = edits.get(edits.size() - 1);
-            lines.addAll(lines(content(past, path, Math.min(index, edit.index()))));
-            lines.addAll(lines(content(past, path, edit.index())));
+            // Of each step: the next one may have replaced a line at once.
+            EditContents.forEach(
+                    timeline,
+                    steps.stream()
+                            .filter(step -> step.index() >= edit.firstIndex())
+                            .filter(step -> step.index() <= edit.index())
+                            .toList(),
+                    ProgressListener.NONE,
+                    (step, file) -> lines.addAll(lines(text(file.after()))));
             before = Math.max(before, edit.firstIndex() - 1);
             lines.removeAll(lines(content(past, path, before)));
         }

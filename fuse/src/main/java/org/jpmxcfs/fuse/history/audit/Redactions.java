@@ -53,7 +53,10 @@ public final class Redactions {
             if (redaction.format() != Redaction.FORMAT) {
                 return Optional.empty();
             }
-            if (redaction.id() == null || redaction.path() == null || redaction.user() == null) {
+            if (redaction.id() == null
+                    || redaction.path() == null
+                    || redaction.user() == null
+                    || redaction.node() == null) {
                 throw new IOException("a part of it is missing");
             }
             return Optional.of(redaction);

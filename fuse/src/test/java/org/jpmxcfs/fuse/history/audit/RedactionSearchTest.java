@@ -258,6 +258,24 @@ class RedactionSearchTest {
     }
 
     @Test
+    void shouldFindALineThatOnlyAStepOfTheEditHad() throws Exception {
+        // given
+        create(FILE, "a");
+        millis += 60_000;
+        long first = append(write(FILE, 0, "secret"));
+        append(new Mutation.Truncate(Location.of(FILE), 0));
+        long last = append(write(FILE, 0, "password"));
+        replace(FILE, "a");
+
+        // when the edit is named as the history lists it
+        Redaction redaction = search(last).redaction();
+
+        // then
+        assertTrue(redaction.isIn(journal.entry(first, null)));
+        assertTrue(redaction.isIn(journal.entry(last, null)));
+    }
+
+    @Test
     void shouldFindAWriteThatWasRefused() throws Exception {
         // given
         long index = replace(FILE, "secret");
