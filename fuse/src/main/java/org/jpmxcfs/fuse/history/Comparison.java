@@ -35,6 +35,18 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
 
     /** The files at or below a path, by what follows it in their own. */
     private record Files(Tree tree, String root, SortedMap<String, Attributes> byName) {
+        void add(String path, Attributes entry, Predicate<String> isWanted) {
+            if (entry.isDirectory()) {
+                for (Attributes child : tree.list(entry.inode())) {
+                    if (!AtomicWrites.isTemporary(child.name())) {
+                        add((path.isEmpty() ? "" : path + '/') + child.name(), child, isWanted);
+                    }
+                }
+            } else if (isWanted.test(path)) {
+                byName.put(path.substring(root.length()), entry);
+            }
+        }
+
         int size(String name) {
             return byName.containsKey(name) ? byName.get(name).size() : 0;
         }
@@ -120,21 +132,15 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
     private static Files files(PastState then, String path, Predicate<String> isWanted)
             throws IOException {
         Tree tree = then.tree();
-        Attributes entry = then.findName(path).map(tree::find).orElse(null);
+        Attributes named = then.findName(path).map(tree::find).orElse(null);
         // The history of a directory contains paths below it, which are not names of the directory.
-        String root = entry == null || entry.isDirectory() ? path : tree.pathOf(entry.inode());
-        SortedMap<String, Attributes> byName = new TreeMap<>();
-        for (Attributes file : tree.entries()) {
-            String name = tree.pathOf(file.inode());
-            boolean isWithin = root.isEmpty() || (name + '/').startsWith(root + '/');
-            if (isWithin
-                    && !file.isDirectory()
-                    && !AtomicWrites.isTemporary(name)
-                    && isWanted.test(name)) {
-                byName.put(name.substring(root.length()), file);
-            }
+        String root = named == null || named.isDirectory() ? path : tree.pathOf(named.inode());
+        Attributes entry = tree.find(root);
+        Files files = new Files(tree, root, new TreeMap<>());
+        if (entry != null) {
+            files.add(root, entry, isWanted);
         }
-        return new Files(tree, root, byName);
+        return files;
     }
 
     private void add(Files before, Files after, long bytesMax) {

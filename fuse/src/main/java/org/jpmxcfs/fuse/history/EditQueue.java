@@ -19,11 +19,15 @@ public final class EditQueue {
 
     private static final int COMPLETE_MAX = 1_000;
 
+    /** Taken steps to keep, because the rename of a temporary file may follow. */
+    private static final int KEPT_MAX = 100;
+
     private final Predicate<PathChange> isWanted;
     private final boolean isBySteps;
     private final List<PathChange> complete = new ArrayList<>();
     private final EditGrouping grouping = new EditGrouping(this::pass);
     private final Deque<Look> looks = new ArrayDeque<>(); // those less than a pause ago
+    private final List<PathChange> kept = new ArrayList<>();
     private long lastIndex;
 
     /** How far the steps had come when the reader asked. */
@@ -62,10 +66,7 @@ public final class EditQueue {
     /** Removes the changes that can be shown now, and returns them, oldest first. */
     public List<PathChange> take() {
         if (isBySteps) {
-            return AtomicWrites.combine(taken()).stream()
-                    .filter(change -> !ChangeFilter.isUnfinished(change))
-                    .filter(isWanted)
-                    .toList();
+            return takeSteps();
         }
         long now = System.nanoTime();
         if (looks.isEmpty() || looks.getLast().lastIndex() != lastIndex) {
@@ -75,6 +76,16 @@ public final class EditQueue {
             grouping.passUntil(looks.removeFirst().lastIndex());
         }
         return taken();
+    }
+
+    private List<PathChange> takeSteps() {
+        long takenIndex = kept.isEmpty() ? 0 : kept.get(kept.size() - 1).index();
+        kept.subList(0, Math.max(0, kept.size() - KEPT_MAX)).clear();
+        kept.addAll(taken());
+        return AtomicWrites.combine(kept).stream()
+                .filter(change -> change.index() > takenIndex && !ChangeFilter.isUnfinished(change))
+                .filter(isWanted)
+                .toList();
     }
 
     /** Removes and returns all changes, also those that may continue. */

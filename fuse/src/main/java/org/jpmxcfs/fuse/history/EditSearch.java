@@ -70,19 +70,15 @@ public final class EditSearch {
     private List<PathChange> newest(
             long before, int count, ChangeFilter filter, long after, Predicate<PathChange> isWanted)
             throws IOException {
-        long end = Math.min(before, filter.last(history));
-        long reach = end > Long.MAX_VALUE - REACH_ENTRIES ? Long.MAX_VALUE : end + REACH_ENTRIES;
-        int max = STEPS_MIN;
+        long end = Math.min(before - 1, filter.last(history));
+        long further = isBySteps ? 1 : REACH_ENTRIES;
+        long reach = end >= Long.MAX_VALUE - further ? Long.MAX_VALUE : end + further;
+        int max = isBySteps ? Math.max(1, count) : STEPS_MIN;
         while (true) {
             List<PathChange> steps = history.changesOf(path, reach, max, filter.selection());
+            List<PathChange> changes = isBySteps ? steps : EditGrouping.of(steps);
             List<PathChange> all =
-                    (isBySteps ? steps : EditGrouping.of(steps))
-                            .stream()
-                                    .filter(
-                                            change ->
-                                                    change.index() < before
-                                                            && isWanted.test(change))
-                                    .toList();
+                    changes.stream().filter(isWanted.and(c -> c.index() < before)).toList();
             List<PathChange> found = all.subList(Math.max(0, all.size() - count), all.size());
             boolean isEnough =
                     steps.size() < max

@@ -94,9 +94,8 @@ public record TimeText(InstantSource clock, ZoneId zone) {
                         : clock.instant().minus(unit.getDuration().multipliedBy(count)));
     }
 
-    // The forms "DAY TIME", "DAY" and "TIME", with a blank or a T between day and time. A day may
-    // be
-    // one of the week, or the last one before today: "last monday".
+    // The forms "DAY TIME", "DAY" and "TIME", with a blank or a T between day and time.
+    // A day may be one of the week; "last monday" is never today.
     private Optional<Instant> local(String text) {
         boolean isBefore = text.startsWith("last ");
         String[] words = text.replaceFirst("^last\\s+", "").split("\\s+|(?<=\\d)t(?=\\d)", 2);

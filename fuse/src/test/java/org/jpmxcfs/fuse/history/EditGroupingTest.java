@@ -42,6 +42,27 @@ class EditGroupingTest {
     }
 
     @Test
+    void shouldShowAnAtomicWriteAsOneLiveStepAlthoughTheReaderLooksInBetween() {
+        // given
+        create("sedXa81");
+        write("sedXa81", 40);
+        rename("sedXa81", "storage.cfg");
+        EditQueue queue = new EditQueue(change -> change.place().equals("storage.cfg"), true);
+
+        // when
+        List<PathChange> taken = new ArrayList<>();
+        for (PathChange step : steps) {
+            queue.add(step);
+            taken.addAll(queue.take());
+        }
+
+        // then
+        assertEquals(List.of(Kind.WRITE), taken.stream().map(PathChange::kind).toList());
+        assertEquals(1, taken.get(0).firstIndex());
+        assertEquals(List.of(), queue.take());
+    }
+
+    @Test
     void shouldShowASaveByEachOtherWayAsOneChange() {
         // bash, printf for each line
         truncate("storage.cfg", 0);

@@ -295,6 +295,29 @@ class OpenPastTest {
     }
 
     @Test
+    void shouldCompareATemporaryFileOnlyIfItIsNamed() throws IOException {
+        node.write("firewall/cluster.fw.tmp.7", "left");
+
+        assertEquals(List.of(), differing("firewall"));
+        assertEquals(List.of("firewall/cluster.fw.tmp.7"), differing("firewall/cluster.fw.tmp.7"));
+    }
+
+    private List<String> differing(String path) throws IOException {
+        try (OpenPast past = OpenPast.of(node.data())) {
+            Comparison compared =
+                    Comparison.of(
+                            past,
+                            path,
+                            Optional.of(Moment.after(then)),
+                            Optional.empty(),
+                            Selection.ALL.path(),
+                            Long.MAX_VALUE,
+                            ProgressListener.NONE);
+            return compared.files().stream().map(FileDifference::pathAfter).toList();
+        }
+    }
+
+    @Test
     void shouldRestoreACorosyncConfThatNodesTake() throws IOException {
         // given
         String old = "totem {\n  config_version: 5\n  token: 1\n}\n";

@@ -1,9 +1,11 @@
 package org.jpmxcfs.fuse.history.baseline;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
@@ -11,6 +13,7 @@ import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Selection;
 
 /**
  * A file that differs from the directory with the intended configuration, and the change since
@@ -42,18 +45,31 @@ public record Deviation(FileDifference file, PathChange since, NodeNames nodes) 
             throws IOException {
         byte[] intended = file.after();
         int size = intended == null ? PathChange.ABSENT : intended.length;
-        List<PathChange> changes =
-                history.changesOf(file.pathBefore(), Long.MAX_VALUE, Integer.MAX_VALUE);
-        List<PathChange> ofSize =
-                changes.stream().filter(change -> change.sizeBefore() == size).toList();
-        for (int i = ofSize.size() - 1; i >= Math.max(0, ofSize.size() - STATES_MAX); i--) {
-            PathChange change = ofSize.get(i);
+        // The changes are not all kept: there may be millions.
+        AtomicReference<PathChange> newest = new AtomicReference<>();
+        Deque<PathChange> ofSize = new ArrayDeque<>(); // newest first
+        history.forEach(
+                file.pathBefore(),
+                0,
+                Long.MAX_VALUE,
+                Selection.ALL,
+                change -> {
+                    newest.set(change);
+                    if (change.sizeBefore() == size) {
+                        ofSize.addFirst(change);
+                    }
+                    if (ofSize.size() > STATES_MAX) {
+                        ofSize.removeLast();
+                    }
+                    return true;
+                });
+        for (PathChange change : ofSize) {
             if (intended == null
                     || hadContent(intended, change.firstIndex() - 1, file, history, past)) {
                 return change;
             }
         }
-        return changes.isEmpty() ? null : changes.get(changes.size() - 1);
+        return newest.get();
     }
 
     private static boolean hadContent(

@@ -30,6 +30,7 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -74,6 +75,8 @@ public final class ChangeReporter implements AutoCloseable {
                     this::follow,
                     (reason, cause) -> LOG.warn(FAILING + reason, cause));
     private ChangeMessage format;
+    private String unsent; // the message that the server has not taken; null if there is none
+    private long unsentIndex;
     private long beginIndex; // changes up to this entry were sent before the present run
 
     /**
@@ -116,6 +119,9 @@ public final class ChangeReporter implements AutoCloseable {
 
     /** Reports changes until this is closed, or the server takes no more. */
     private long follow() throws IOException {
+        if (unsent != null) { // first, so that no state is loaded while the server is away
+            send(unsent, unsentIndex);
+        }
         format = new ChangeMessage(nodeName, ProcessHandle.current().pid(), isOfJournal());
         try (OpenPast past = OpenPast.following(data);
                 Replayer replayer = begin(past.timeline())) {
@@ -185,10 +191,13 @@ public final class ChangeReporter implements AutoCloseable {
     private void send(String message, long index) throws IOException {
         for (int tries = 0; !Libc.sendDatagram(socket, message); tries++) {
             if (tries == BUSY_TRIES || task.isStopped()) {
-                throw new IOException(socket + " takes no messages");
+                unsent = message;
+                unsentIndex = index;
+                throw new UserException(socket + " takes no messages");
             }
             task.rest(BUSY_NANOS);
         }
+        unsent = null;
         position.advance(index);
     }
 
