@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.http.access.FailedAttempts;
@@ -27,10 +27,13 @@ final class WebConnections {
 
     private final HttpServer.Limits limits;
 
-    /** Those that wait for their clients, with the time from which on that counts. */
-    private final Map<Channel, Long> waiting = new HashMap<>();
+    /** Those that wait for their clients. */
+    private final Map<Channel, Wait> waiting = new HashMap<>();
 
     private final Map<Channel, Integer> busy = new HashMap<>(); // number of requests in progress
+
+    /** The time from which on a wait counts, and the task that ends it by closing. */
+    private record Wait(long sinceNanos, Future<?> closing) {}
 
     WebConnections(HttpServer.Limits limits) {
         this.limits = limits;
@@ -51,7 +54,7 @@ final class WebConnections {
     }
 
     void asked(Channel connection) {
-        waiting.remove(connection);
+        endWait(connection);
         busy.merge(connection, 1, Integer::sum);
     }
 
@@ -65,7 +68,7 @@ final class WebConnections {
     }
 
     private void forget(Channel connection) {
-        waiting.remove(connection);
+        endWait(connection);
         busy.remove(connection);
     }
 
@@ -78,15 +81,16 @@ final class WebConnections {
                         .orElse(List.of());
         Channel oldest =
                 most.stream()
-                        .min(Comparator.comparingLong(one -> waiting.get(one) - now))
+                        .min(Comparator.comparingLong(one -> waiting.get(one).sinceNanos - now))
                         .orElse(null);
         if (oldest == null) {
             return false;
         }
         int ownCount = byClient.getOrDefault(client(newcomer), List.of()).size();
-        boolean isFair = most.size() > ownCount + 1 || now - waiting.get(oldest) >= PLACE_NANOS;
+        boolean isFair =
+                most.size() > ownCount + 1 || now - waiting.get(oldest).sinceNanos >= PLACE_NANOS;
         if (isFair) {
-            waiting.remove(oldest);
+            endWait(oldest);
             oldest.close();
         }
         return isFair;
@@ -98,14 +102,18 @@ final class WebConnections {
 
     /** Closes a connection unless its client does its part in time. */
     private void await(Channel connection, long sinceNanos) {
-        waiting.put(connection, sinceNanos);
+        endWait(connection);
         long left = sinceNanos + limits.requestWithin().toNanos() - System.nanoTime();
-        Runnable closeIfLate =
-                () -> {
-                    if (Objects.equals(waiting.get(connection), sinceNanos)) {
-                        connection.close();
-                    }
-                };
-        connection.eventLoop().schedule(closeIfLate, left, TimeUnit.NANOSECONDS);
+        Runnable close = connection::close;
+        Future<?> closing = connection.eventLoop().schedule(close, left, TimeUnit.NANOSECONDS);
+        waiting.put(connection, new Wait(sinceNanos, closing));
+    }
+
+    /** Without this, each request would take memory until its time is over. */
+    private void endWait(Channel connection) {
+        Wait wait = waiting.remove(connection);
+        if (wait != null) {
+            wait.closing.cancel(false);
+        }
     }
 }

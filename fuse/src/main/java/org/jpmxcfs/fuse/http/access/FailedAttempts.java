@@ -27,20 +27,20 @@ public final class FailedAttempts {
     }
 
     public synchronized boolean isTooMany(InetAddress from) {
-        places.values().removeIf(this::isOver);
         Count count = places.get(origin(from));
-        return count != null && count.failures >= FAILURES_MAX;
+        return count != null && !isOver(count) && count.failures >= FAILURES_MAX;
     }
 
     public synchronized void failed(InetAddress from) {
-        places.values().removeIf(this::isOver);
-        if (places.size() >= PLACES_MAX) {
-            places.remove(places.keySet().iterator().next());
-        }
+        InetAddress place = origin(from);
+        places.computeIfPresent(place, (known, count) -> isOver(count) ? null : count);
         places.merge(
-                origin(from),
+                place,
                 new Count(nanoClock.getAsLong(), 1),
                 (count, one) -> new Count(count.sinceNanos, count.failures + 1));
+        if (places.size() > PLACES_MAX) {
+            places.remove(places.keySet().iterator().next());
+        }
     }
 
     private boolean isOver(Count count) {

@@ -31,6 +31,7 @@ public final class Api implements Pages, AutoCloseable {
     private final KeptHistory recentChanges; // does not wait for long comparisons of states
     private final KeptHistory pastStates;
     private final Feed feed;
+    private final GuestNames guestNames;
     private final PlotSamples samples;
     private final BackgroundTask clockwork =
             new BackgroundTask(
@@ -49,7 +50,7 @@ public final class Api implements Pages, AutoCloseable {
     public Api(ApiContext context, Authenticator authenticator) {
         this.authenticator = authenticator;
         this.context = context;
-        GuestNames guestNames = new GuestNames(context.tree());
+        guestNames = new GuestNames(context.tree());
         StatusEndpoints status = new StatusEndpoints(context, guestNames);
         LongSupplier appliedIndex = () -> context.tree().get().appliedIndex();
         recentChanges = new KeptHistory(context.data(), appliedIndex);
@@ -86,6 +87,7 @@ public final class Api implements Pages, AutoCloseable {
             recentChanges.releaseIfIdle();
         }
         pastStates.releaseIfIdle();
+        guestNames.prune();
         return PlotSamples.INTERVAL.toNanos();
     }
 

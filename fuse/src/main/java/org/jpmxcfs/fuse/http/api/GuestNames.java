@@ -1,11 +1,13 @@
 package org.jpmxcfs.fuse.http.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
@@ -13,13 +15,34 @@ import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.materializer.views.GuestType;
 import org.jpmxcfs.transport.ipc.GuestProperties;
 
-/** The names of guests, which their configurations hold. Any thread. */
-record GuestNames(Supplier<Tree> tree) {
+/**
+ * The names of guests, which their configurations hold. A configuration is read when its name is
+ * first needed, and again after it has changed: a search needs all names. Any thread.
+ */
+final class GuestNames {
     private static final Map<GuestType, String> PROPERTIES =
             Map.of(GuestType.QEMU, "name", GuestType.LXC, "hostname");
 
-    /** The name of a guest, or null. */
+    private final Supplier<Tree> tree;
+    private final Map<Long, Read> readById = new ConcurrentHashMap<>();
+
+    /** The name that a guest had, or null. Each change of a configuration makes a new guest. */
+    private record Read(Guest guest, String name) {}
+
+    GuestNames(Supplier<Tree> tree) {
+        this.tree = tree;
+    }
+
     String of(Guest guest) {
+        Read known = readById.get(guest.id());
+        if (known == null || known.guest != guest) {
+            known = new Read(guest, read(guest));
+            readById.put(guest.id(), known);
+        }
+        return known.name;
+    }
+
+    private String read(Guest guest) {
         String property = PROPERTIES.get(guest.type());
         Content config = property == null ? null : tree.get().guestConfig(guest.id());
         return config == null ? null : GuestProperties.read(config.toBytes()).get(property);
@@ -36,12 +59,13 @@ record GuestNames(Supplier<Tree> tree) {
 
     /** The inodes of the configurations of all guests that match a text; none for an empty one. */
     Set<Long> search(String text) {
-        return text.isEmpty()
-                ? Set.of()
-                : tree.get().guests().list().stream()
-                        .filter(guest -> matches(guest, text))
-                        .map(Guest::inode)
-                        .collect(Collectors.toSet());
+        Set<Long> inodes = new HashSet<>();
+        for (Guest guest : text.isEmpty() ? List.<Guest>of() : tree.get().guests().list()) {
+            if (matches(guest, text)) {
+                inodes.add(guest.inode());
+            }
+        }
+        return inodes;
     }
 
     /** Adds {@code guestName} to a file or a change, if its path is that of a guest with a name. */
@@ -50,5 +74,9 @@ record GuestNames(Supplier<Tree> tree) {
         Guest guest = path == null ? null : tree.get().guests().get(path.id());
         String name = guest == null ? null : of(guest);
         return name == null ? json : json.put("guestName", name);
+    }
+
+    void prune() {
+        readById.keySet().removeIf(id -> tree.get().guests().get(id) == null);
     }
 }

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.Moment;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The history of the node. Clients ask many times, so what one request has opened is kept for the
- * next until {@link #releaseIfIdle}. Any thread; one request at a time.
+ * next until {@link #releaseIfIdle}. Any thread; requests for changes wait for each other.
  */
 final class KeptHistory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeptHistory.class);
@@ -23,10 +24,11 @@ final class KeptHistory implements AutoCloseable {
 
     private final DataDirectory data;
     private final LongSupplier appliedIndex;
+    private final AtomicBoolean isUsed = new AtomicBoolean();
+    private final AtomicBoolean isBusy = new AtomicBoolean(); // with a request for a state
     private OpenPast past; // null while there are no requests
     private LiveHistory changes; // null before the first request for changes
     private PastState state; // the last one that was requested, or null
-    private boolean isUsed;
 
     /** All entries up to {@code appliedIndex} are final. */
     KeptHistory(DataDirectory data, LongSupplier appliedIndex) {
@@ -51,7 +53,7 @@ final class KeptHistory implements AutoCloseable {
     }
 
     private LiveHistory changes() throws IOException {
-        isUsed = true;
+        isUsed.set(true);
         long last = appliedIndex.getAsLong();
         if (changes == null || changes.isWornOut()) {
             close();
@@ -64,15 +66,30 @@ final class KeptHistory implements AutoCloseable {
 
     /** Answers from the whole history up to the present. */
     <T> T query(Query<OpenPast, T> query) throws IOException {
-        return with(appliedIndex.getAsLong(), query);
+        return withFree(kept -> kept.with(appliedIndex.getAsLong(), query));
     }
 
     <T> T queryAt(Moment at, Query<PastState, T> query) throws IOException {
         long reach = Math.min(at.asIndex().orElse(Long.MAX_VALUE), appliedIndex.getAsLong());
-        return with(reach, open -> query.of(stateAt(at.index(open.timeline()))));
+        return withFree(kept -> kept.with(reach, open -> query.of(kept.stateAt(at))));
     }
 
-    private PastState stateAt(long index) throws IOException {
+    /** Requests that waited for a long one would soon hold all threads, so they open their own. */
+    private <T> T withFree(Query<KeptHistory, T> query) throws IOException {
+        if (isBusy.getAndSet(true)) {
+            try (KeptHistory own = new KeptHistory(data, appliedIndex)) {
+                return query.of(own);
+            }
+        }
+        try {
+            return query.of(this);
+        } finally {
+            isBusy.set(false);
+        }
+    }
+
+    private PastState stateAt(Moment at) throws IOException {
+        long index = at.index(past.timeline());
         if (state == null || state.index() != index) {
             closeState();
             state = past.at(index, timeLimit());
@@ -81,7 +98,7 @@ final class KeptHistory implements AutoCloseable {
     }
 
     private synchronized <T> T with(long reach, Query<OpenPast, T> query) throws IOException {
-        isUsed = true;
+        isUsed.set(true);
         if (past != null && past.timeline().lastIndex() < reach) {
             close();
         }
@@ -91,6 +108,7 @@ final class KeptHistory implements AutoCloseable {
         try {
             return query.of(past);
         } catch (UserException outOfReach) {
+            close();
             throw Problem.of(404, outOfReach.getMessage());
         } catch (IOException | RuntimeException e) {
             close();
@@ -102,11 +120,10 @@ final class KeptHistory implements AutoCloseable {
      * Releases the history, and with it segments of the journal, if there was no request since the
      * last call.
      */
-    synchronized void releaseIfIdle() {
-        if (!isUsed) {
+    void releaseIfIdle() {
+        if (!isUsed.getAndSet(false) && !isBusy.get()) {
             close();
         }
-        isUsed = false;
     }
 
     private void closeState() {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.http.api;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,8 +19,11 @@ public final class PlotSamples {
             (int) (Duration.ofHours(1).toMillis() / INTERVAL.toMillis());
 
     private final ApiContext context;
-    private final Deque<ObjectNode> samples = new ArrayDeque<>(); // oldest first; guarded by this
+    private final Deque<Sample> samples = new ArrayDeque<>(); // oldest first; guarded by this
     private ChangeTimes before;
+
+    /** A sample, stored as text because objects take ten times the memory. */
+    private record Sample(long timeMillis, String json) {}
 
     PlotSamples(ApiContext context) {
         this.context = context;
@@ -55,7 +59,7 @@ public final class PlotSamples {
         if (samples.size() == SAMPLES_MAX) {
             samples.removeFirst();
         }
-        samples.addLast(sample);
+        samples.addLast(new Sample(sample.get("timeMillis").asLong(), sample.toString()));
     }
 
     WebResponse answer(ApiRequest request) throws IOException {
@@ -64,8 +68,8 @@ public final class PlotSamples {
         ArrayNode wanted = answer.putArray("samples");
         synchronized (this) {
             samples.stream()
-                    .filter(sample -> sample.get("timeMillis").asLong() > since)
-                    .forEach(wanted::add);
+                    .filter(sample -> sample.timeMillis > since)
+                    .forEach(sample -> wanted.addRawValue(new RawValue(sample.json)));
         }
         return ApiJson.answer(answer);
     }
