@@ -117,8 +117,11 @@ public final class Main {
                 COMMANDS.stream().filter(command -> isNamed(command, words)).toList();
         ErrorLines errors = new ErrorLines();
         CommandLine line = new CommandLine(new Main());
-        (requested.isEmpty() ? COMMANDS : requested).forEach(line::addSubcommand);
-        line.getCommandSpec().addMethodSubcommands();
+        requested.forEach(line::addSubcommand);
+        if (requested.isEmpty()) {
+            COMMANDS.forEach(line::addSubcommand);
+            line.getCommandSpec().addMethodSubcommands();
+        }
         return Converters.register(line)
                 .setOut(new LineWriter(out))
                 .setErr(new LineWriter(err))
