@@ -5,6 +5,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -12,6 +14,7 @@ import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Generates manual pages and the completion for bash from the text of {@code --help}, for packages.
@@ -51,34 +54,52 @@ final class Manual {
         return line.getCommandSpec().qualifiedName("-");
     }
 
-    /** What {@code --help} prints, below the line by which {@code apropos} finds the page. */
     private static String page(CommandLine line) {
+        CommandSpec spec = line.getCommandSpec();
+        Help help = line.getHelp();
         String name = name(line);
-        String summary = line.getCommandSpec().usageMessage().description()[0];
-        return """
-                .TH %s %s "" "jpmxcfs" "User Commands"
-                .SH NAME
-                %s \\- %s
-                .SH DESCRIPTION
-                .nf
-                %s
-                .fi
-                """
-                .formatted(
-                        escaped(name.toUpperCase(Locale.ROOT)),
-                        SECTION,
-                        escaped(name),
-                        escaped(summary(summary)),
-                        line.getUsageMessage(Help.Ansi.OFF)
-                                .lines()
-                                .map(Manual::escaped)
-                                .collect(Collectors.joining("\n")));
+        String[] description = spec.usageMessage().description();
+        List<String> out = new ArrayList<>();
+        out.add(
+                ".TH %s %s \"\" \"jpmxcfs\" \"User Commands\""
+                        .formatted(escaped(name.toUpperCase(Locale.ROOT)), SECTION));
+        out.add(".SH NAME");
+        out.add(escaped(name) + " \\- " + escaped(summary(description[0])));
+        addAsIs("SYNOPSIS", help.synopsis(help.synopsisHeadingLength()), out);
+        out.add(".SH DESCRIPTION");
+        out.add(Stream.of(description).map(Manual::text).collect(Collectors.joining("\n.br\n")));
+        addAsIs("OPTIONS", help.parameterList() + help.optionList(), out);
+        addAsIs("COMMANDS", help.commandList(), out);
+        addAsIs("EXAMPLES", help.footer(), out);
+        out.add(".SH SEE ALSO");
+        out.add(seeAlso(line));
+        return String.join("\n", out) + '\n';
+    }
+
+    /** Adds a section with the lines of the help, unless there are none. */
+    private static void addAsIs(String title, String rows, List<String> out) {
+        if (!rows.isBlank()) {
+            out.add(".SH " + title + "\n.nf");
+            rows.stripTrailing().stripIndent().lines().map(Manual::escaped).forEach(out::add);
+            out.add(".fi");
+        }
+    }
+
+    private static String seeAlso(CommandLine line) {
+        if (line.getParent() != null) {
+            return ".BR " + escaped(name(line.getParent())) + " (" + SECTION + ")";
+        }
+        return text("/usr/share/doc/jpmxcfs/README.md") + "\n.br\n.BR systemctl (1)";
     }
 
     // Without the full stop, and in the lower case of a title: "mount - mount the file system".
     private static String summary(String sentence) {
         String first = sentence.substring(0, 1).toLowerCase(Locale.ROOT) + sentence.substring(1);
         return String.format(first).replaceFirst("\\.$", "");
+    }
+
+    private static String text(String description) {
+        return escaped(String.format(description));
     }
 
     private static String escaped(String words) {

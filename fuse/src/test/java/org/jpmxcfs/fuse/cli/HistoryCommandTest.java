@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -122,6 +124,35 @@ class HistoryCommandTest {
         assertEquals(1, unknown.status());
     }
 
+    @Test
+    void shouldGiveTheHistoryToThePagerOnATerminal() throws Exception {
+        // given
+        String command = "\"$JAVA\" $OPENS %s history %s --steps --data-dir=\"$DATA\"";
+        ProcessBuilder terminal =
+                new ProcessBuilder(
+                        "script",
+                        "-qec",
+                        command.formatted(Main.class.getName(), ON_A),
+                        "/dev/null");
+        Map<String, String> environment = terminal.environment();
+        environment.put("SHELL", "/bin/sh");
+        environment.put("JAVA", System.getProperty("java.home") + "/bin/java");
+        environment.put(
+                "OPENS",
+                String.join(" ", ManagementFactory.getRuntimeMXBean().getInputArguments()));
+        environment.put("CLASSPATH", System.getProperty("java.class.path"));
+        environment.put("DATA", dir.toString());
+        environment.put("PAGER", "sed s/^/paged:/");
+
+        // when
+        Process process = terminal.redirectErrorStream(true).start();
+        String shown = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        // then
+        assertEquals(0, process.waitFor(), shown);
+        assertTrue(shown.contains("paged:STEP"), shown);
+    }
+
     private static Mutation write(String path, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         return new Mutation.Write(Location.of(path), 0, bytes);
@@ -139,9 +170,7 @@ class HistoryCommandTest {
         assertEquals(6, lines.size(), byOld::out);
         assertTrue(lines.get(0).matches("STEP +TIME +BY +NODE +KIND +BYTES +PATH"), lines.get(0));
         assertTrue(
-                lines.get(4)
-                        .endsWith(
-                                "a     rename     21  nodes/a/qemu-server/100.conf => nodes/b/qemu-server/100.conf"),
+                lines.get(4).endsWith("a     rename     21  nodes/{a => b}/qemu-server/100.conf"),
                 lines.get(4));
         assertTrue(lines.get(5).endsWith("a     delete      -  " + ON_B), lines.get(5));
     }

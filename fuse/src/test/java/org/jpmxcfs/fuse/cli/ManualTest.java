@@ -45,7 +45,12 @@ class ManualTest {
     @Test
     void shouldShowAnExampleOnEachPage() {
         assertFalse(pages.isEmpty());
-        pages.values().forEach(page -> assertTrue(page.contains("\nExamples:\n  "), page));
+        pages.values()
+                .forEach(
+                        page ->
+                                assertTrue(
+                                        page.contains("\njpmxcfs ") || page.contains("sudo"),
+                                        page));
     }
 
     @Test

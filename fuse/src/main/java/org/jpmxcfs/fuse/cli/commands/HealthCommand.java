@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.cluster.rename.NodeRename;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -61,7 +62,7 @@ public final class HealthCommand extends PrintingCommand {
                     failed.getMessage());
         }
         addMachine(report, data);
-        print(report, json.isWanted(), out);
+        print(report, json.isWanted(), Terminal.ofOutput(), out);
         exitStatus = report.level().exitStatus();
     }
 
@@ -71,7 +72,7 @@ public final class HealthCommand extends PrintingCommand {
         HealthReport report = new HealthReport();
         add(report, mount, tree, Optional.of(findings));
         addMachine(report, mount.data());
-        print(report, asJson, out);
+        print(report, asJson, Terminal.PLAIN, out);
         return report.level().exitStatus();
     }
 
@@ -157,7 +158,8 @@ public final class HealthCommand extends PrintingCommand {
         }
     }
 
-    private static void print(HealthReport report, boolean asJson, PrintWriter out) {
+    private static void print(
+            HealthReport report, boolean asJson, Terminal terminal, PrintWriter out) {
         if (asJson) {
             Facts.printJson(json(report), out);
             return;
@@ -166,7 +168,14 @@ public final class HealthCommand extends PrintingCommand {
                 report.findings().stream()
                         .map(HealthReport.Finding::text)
                         .collect(Collectors.joining("; "));
-        out.println(report.level() + ": " + (reasons.isEmpty() ? "serving" : reasons));
+        String level = report.level().name();
+        String shown =
+                switch (report.level()) {
+                    case OK -> terminal.green(level);
+                    case WARNING, UNKNOWN -> terminal.yellow(level);
+                    case CRITICAL -> terminal.red(level);
+                };
+        out.println(shown + ": " + (reasons.isEmpty() ? "serving" : reasons));
     }
 
     private record Answer(HealthReport.Level level, List<HealthReport.Finding> reasons) {}

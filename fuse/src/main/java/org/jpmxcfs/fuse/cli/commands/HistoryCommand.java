@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.cli.options.PathGlob;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
 import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.Pager;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
@@ -172,7 +173,10 @@ public final class HistoryCommand extends PrintingCommand {
         if (changes.isContradictory()) {
             throw misuse("choose one of --oneline and --steps");
         }
-        print();
+        try (Pager pager = Pager.on(out)) {
+            out = pager.out();
+            print();
+        }
     }
 
     private void print() throws IOException {

@@ -128,7 +128,7 @@ public final class WebCommand extends PrintingCommand {
             if (json.isWanted()) {
                 Facts.print(all, true, out());
             } else if (all.tokens.isEmpty()) {
-                err().println("there is no token; 'jpmxcfs web token add NAME' makes one");
+                err().println("jpmxcfs: there is no token; 'jpmxcfs web token add NAME' makes one");
             } else {
                 Facts.printTable(all.tokens, out(), "name", "readOnly", "expires");
             }

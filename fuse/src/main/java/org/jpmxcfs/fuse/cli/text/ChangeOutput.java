@@ -16,7 +16,7 @@ import org.jpmxcfs.materializer.history.PathChange;
 
 /**
  * Prints changes of the tree: a JSON object each for programs, or a table of whole changes or of
- * their steps.
+ * their steps, in 80 columns unless a path is long.
  */
 public final class ChangeOutput {
     public enum Form {
@@ -28,6 +28,7 @@ public final class ChangeOutput {
     /** Rows to print at once, in aligned columns. */
     private static final int ROWS_MAX = 4 << 10;
 
+    private static final int AUTHOR_CHARS_MAX = 14;
     private static final DateTimeFormatter RECENT = DateTimeFormatter.ofPattern("MM-dd HH:mm");
     private static final DateTimeFormatter RECENT_STEP =
             DateTimeFormatter.ofPattern("MM-dd HH:mm:ss");
@@ -103,7 +104,10 @@ public final class ChangeOutput {
 
     /** The user, with the program if it is on this machine. */
     private String by(Author by) {
-        return by.apiUser().isEmpty() ? authors.of(by) : authors.user(by);
+        String text = by.apiUser().isEmpty() ? authors.of(by) : authors.user(by);
+        return text.length() <= AUTHOR_CHARS_MAX
+                ? text
+                : text.substring(0, AUTHOR_CHARS_MAX - 1) + "~";
     }
 
     public static String word(PathChange change) {
@@ -126,6 +130,31 @@ public final class ChangeOutput {
         }
         return change.target() == null
                 ? Printable.path(change.path())
-                : Printable.path(change.path()) + " => " + Printable.path(change.target());
+                : move(Printable.path(change.path()), Printable.path(change.target()));
+    }
+
+    /** Both paths, with what they have in common once, such as {@code nodes/{a => b}/lxc}. */
+    static String move(String from, String to) {
+        int start = 0;
+        int shorter = Math.min(from.length(), to.length());
+        for (int i = 0; i < shorter && from.charAt(i) == to.charAt(i); i++) {
+            start = from.charAt(i) == '/' ? i + 1 : start;
+        }
+        int end = 0;
+        for (int i = 1;
+                i <= shorter - start
+                        && from.charAt(from.length() - i) == to.charAt(to.length() - i);
+                i++) {
+            end = from.charAt(from.length() - i) == '/' ? i : end;
+        }
+        return start + end == 0
+                ? from + " => " + to
+                : from.substring(0, start)
+                        + '{'
+                        + from.substring(start, from.length() - end)
+                        + " => "
+                        + to.substring(start, to.length() - end)
+                        + '}'
+                        + from.substring(from.length() - end);
     }
 }

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.jpmxcfs.fuse.machine.logging.JournalStream;
 import org.jpmxcfs.log.util.FailureText;
 import picocli.CommandLine;
@@ -40,11 +41,17 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
     }
 
     private static String describe(ParameterException trouble) {
-        String line = FailureText.oneLine(trouble.getMessage());
-        return trouble instanceof UnmatchedArgumentException unmatched
-                        && !unmatched.getSuggestions().isEmpty()
-                ? line + " (did you mean '" + unmatched.getSuggestions().get(0) + "'?)"
-                : line;
+        if (!(trouble instanceof UnmatchedArgumentException unmatched)) {
+            return FailureText.oneLine(trouble.getMessage())
+                    .replaceFirst("cannot convert (.*) to Pattern .*?: ", "$1 is no pattern: ")
+                    .replaceFirst("^Missing required subcommand$", "a command is missing");
+        }
+        boolean wantsCommand = !trouble.getCommandLine().getSubcommands().isEmpty();
+        String kind =
+                unmatched.isUnknownOption() ? "option" : wantsCommand ? "command" : "argument";
+        String line = "unknown " + kind + " '" + unmatched.getUnmatched().get(0) + "'";
+        List<String> alike = unmatched.getSuggestions();
+        return alike.isEmpty() ? line : line + " (did you mean '" + alike.get(0) + "'?)";
     }
 
     private static void print(PrintWriter err, String line) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
  * Colours for a terminal. There are none if the output goes elsewhere, the terminal has none, or
@@ -16,8 +17,8 @@ public final class Terminal {
     static final int ERRORS = 2;
 
     private static final String END = "\033[0m";
-    private static final int GREEN = 32;
-    private static final int CYAN = 36;
+
+    public static final Terminal PLAIN = new Terminal(false);
 
     private static final Pattern COLOUR = Pattern.compile("\033\\[\\d+m");
 
@@ -49,6 +50,11 @@ public final class Terminal {
         }
     }
 
+    /** The width of the terminal that gets the output; without one there is no limit. */
+    public static int columns() {
+        return isAt(OUTPUT) ? new UsageMessageSpec().autoWidth(true).width() : Integer.MAX_VALUE;
+    }
+
     /** The number of characters that a text takes there. */
     static int length(String text) {
         return COLOUR.matcher(text).replaceAll("").length();
@@ -58,17 +64,23 @@ public final class Terminal {
         return painted(31, text);
     }
 
+    public String green(String text) {
+        return painted(32, text);
+    }
+
     public String yellow(String text) {
         return painted(33, text);
     }
 
+    public String cyan(String text) {
+        return painted(36, text);
+    }
+
     public String diffLine(String line) {
         if (line.startsWith("@@")) {
-            return painted(CYAN, line);
+            return cyan(line);
         }
-        return line.startsWith("+")
-                ? painted(GREEN, line)
-                : line.startsWith("-") ? red(line) : line;
+        return line.startsWith("+") ? green(line) : line.startsWith("-") ? red(line) : line;
     }
 
     private String painted(int colour, String text) {

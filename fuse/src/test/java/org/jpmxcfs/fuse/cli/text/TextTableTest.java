@@ -47,6 +47,24 @@ class TextTableTest {
     }
 
     @Test
+    void shouldContinueALongPathBelowItsBeginning() {
+        table.add(List.of("7", "a", "nodes/node1/qemu-server/100.conf"));
+        table.add(List.of("8", "b", "nodes/{node1 => node2}/qemu-server/100.conf"));
+
+        table.print(new PrintWriter(out), 40);
+
+        assertEquals(
+                """
+                ID  NAME  SIZE
+                 7  a     nodes/node1/qemu-server/
+                          100.conf
+                 8  b     nodes/{node1 => node2}/
+                          qemu-server/100.conf
+                """,
+                out.toString());
+    }
+
+    @Test
     void shouldLeaveAnEmptyCellEmpty() {
         table.add(List.of("7", "", "5"));
 

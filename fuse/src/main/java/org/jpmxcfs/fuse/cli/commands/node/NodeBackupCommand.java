@@ -290,5 +290,11 @@ final class NodeBackupCommand extends PrintingCommand {
             object.remove(Manifest.LONG_FIELDS);
         }
         Facts.print(object, json.isWanted(), messages);
+        boolean isRegular = directory != null || command != null; // its output is rarely read
+        if (!isRegular && !json.isWanted() && !(withHistory && withMachine)) {
+            messages.println(
+                    "--with-history adds the history of the tree, --with-machine users, cron jobs and"
+                            + " other settings of the machine");
+        }
     }
 }
