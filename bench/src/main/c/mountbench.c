@@ -1,7 +1,7 @@
 /*
  * Measures mounts that are there side by side: each operation on each of them in turns, so that what else the machine
  * does meets all alike. Prints the median and the 10th percentile of each in microseconds, and the ratio of the first
- * one's median to that of each other.
+ * one's median to that of each other, and the 99th percentile of each.
  *
  *   mountbench [-t TURNS] [-w TURNS] [-n COUNT] [WORD] NAME=DIR ...
  *
@@ -112,6 +112,14 @@ static void lock(struct mount *m, int i) {
 
 static void write_large(struct mount *m, int i) { (void)m, (void)i, write_file("large", O_CREAT | O_TRUNC, LARGE); }
 
+static void write_in_pieces(struct mount *m, int i) {
+    int file = opened("pieces", O_WRONLY | O_CREAT | O_TRUNC);
+    (void)m, (void)i;
+    for (int k = 0; k < 1000; k++)
+        if (write(file, bytes, SMALL) != SMALL) err(1, "write");
+    closed(file);
+}
+
 static void read_large(struct mount *m, int i) { (void)m, (void)i, read_file("large", LARGE); }
 
 /* Lists what is below a directory, as find does, or with the attributes of everything, as ls -l does. */
@@ -154,6 +162,7 @@ static const struct operation operations[] = {
     {"atomic replace 512 B", NULL, replace, 100, 100, 50, 0},
     {"open + read, just replaced", replace, read_many, 100, 100, 50, 0},
     {"lock: mkdir + rmdir", NULL, lock, 100, 100, 50, 0},
+    {"500 KB in writes of 512 B", NULL, write_in_pieces, 5, 1, 1, 0},
     {"1 MiB in one write", NULL, write_large, 20, 10, 3, 0},
     {"read of 1 MiB", NULL, read_large, 50, 50, 10, 1},
 };
@@ -233,6 +242,7 @@ static void measure(const struct operation *kind, const struct operation *wanted
         printf(" %10.1f %10.1f", mounts[i].nanos[samples / 2] / 1e3, mounts[i].nanos[samples / 10] / 1e3);
     for (int i = 1; i < count; i++)
         printf(" %8.3f", (double)mounts[0].nanos[samples / 2] / mounts[i].nanos[samples / 2]);
+    for (int i = 0; i < count; i++) printf(" %10.1f", mounts[i].nanos[samples - 1 - samples / 100] / 1e3);
     printf("\n");
     fflush(stdout);
     for (int i = 0; i < count; i++) free(mounts[i].nanos);
@@ -257,7 +267,7 @@ int main(int argc, char **argv) {
         open_mount(&mounts[i], argv[i]);
         printf(" %21s", mounts[i].name);
     }
-    printf("  ratios of p50\n");
+    printf("  ratios of p50, then p99 of each\n");
     for (int i = 0; i < count; i++) prepare(&mounts[i]);
     for (size_t i = 0; i < sizeof operations / sizeof *operations; i++)
         if (strstr(operations[i].name, word) != NULL) measure(&operations[i], &wanted, mounts, count);

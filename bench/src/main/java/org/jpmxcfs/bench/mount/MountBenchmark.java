@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
         footer = {"", "Example:", "  bench/run mount --rounds=3"})
 public final class MountBenchmark implements Callable<Integer> {
     @Mixin private BuiltProgram program;
-    @Mixin private MountComparison comparison;
+    @Mixin private MountComparison comparison = new MountComparison(3, 2, 2_000);
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new MountBenchmark()).execute(args));

@@ -31,7 +31,7 @@ public final class WebBenchmark implements Callable<Integer> {
     private int pages;
 
     @Mixin private BuiltProgram program;
-    @Mixin private MountComparison comparison;
+    @Mixin private MountComparison comparison = new MountComparison(60, 20, 1_000);
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new WebBenchmark()).execute(args));
