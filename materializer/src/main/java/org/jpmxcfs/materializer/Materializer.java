@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.Cleaner;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -47,6 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Materializer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Materializer.class);
+    private static final Cleaner CLEANER = Cleaner.create();
 
     /** Replayed entries between two messages, a matter of seconds. */
     private static final int REPORT_ENTRIES = 1 << 20;
@@ -71,12 +73,14 @@ public final class Materializer implements AutoCloseable {
     private Changes drained; // not stored yet, or null; guarded by flushLock
     private long reportedIndex; // to the checkpoint listener; guarded by flushLock
     private final FlushSchedule schedule;
-    private final SqliteStore store;
-    private volatile Tree tree; // written under flushLock, too
+    private volatile StoredTree current; // written under flushLock, too
     private long flushCount;
     private long failureCount;
     private String lastError; // null once a flush has succeeded again
     private String broken; // why the tree may differ from the journal; null while it does not
+
+    /** A tree, and the database that stores it and provides its contents. */
+    private record StoredTree(SqliteStore store, Tree tree) {}
 
     private Materializer(
             SqliteStore store,
@@ -90,8 +94,7 @@ public final class Materializer implements AutoCloseable {
         this.journalId = journalId;
         this.config = config;
         this.nanoClock = nanoClock;
-        this.store = store;
-        this.tree = load(new TreeLoader());
+        this.current = load(store, new TreeLoader());
         this.hotFiles =
                 new HotFiles(Math.max(store.position().appliedIndex(), replayTo), nanoClock);
         this.schedule = new FlushSchedule(config, nanoClock, hotFiles);
@@ -127,16 +130,17 @@ public final class Materializer implements AutoCloseable {
         return materializer;
     }
 
-    private Tree load(TreeLoader loader) throws IOException {
+    private StoredTree load(SqliteStore store, TreeLoader loader) throws IOException {
         store.load(loader);
-        Tree loaded = loader.load(store, new LockTable(nanoClock), config.contentCacheBytes());
+        Tree tree = loader.load(store, new LockTable(nanoClock), config.contentCacheBytes());
         for (String warning : loader.warnings()) {
             LOG.warn("{}: {}", store.file(), warning);
         }
-        return loaded;
+        return new StoredTree(store, tree);
     }
 
     private void replay(long toIndex) throws IOException {
+        Tree tree = tree();
         long from = tree.appliedIndex() + 1;
         if (toIndex < from) {
             return;
@@ -197,18 +201,19 @@ public final class Materializer implements AutoCloseable {
      * request; a tree that was replaced stays readable.
      */
     public Tree tree() {
-        return tree;
+        return current.tree();
     }
 
+    /** The present database, which {@link #install} replaces, too. */
     public SqliteStore store() {
-        return store;
+        return current.store();
     }
 
     /**
      * Index of the last entry that the database holds. Retention may drop the journal up to there.
      */
     public long flushedIndex() {
-        return store.position().appliedIndex();
+        return store().position().appliedIndex();
     }
 
     /**
@@ -221,17 +226,17 @@ public final class Materializer implements AutoCloseable {
 
     public FlushStatus status() {
         synchronized (lock) {
-            long appliedIndex = tree.appliedIndex();
+            long appliedIndex = tree().appliedIndex();
             long flushedIndex = flushedIndex();
             return new FlushStatus(
                     appliedIndex,
                     flushedIndex,
-                    tree.pendingBytes(),
+                    tree().pendingBytes(),
                     schedule.lagMillis(),
                     flushCount,
                     failureCount,
-                    flushedIndex == appliedIndex && store.isCheckpointed(),
-                    store.writtenBytes(),
+                    flushedIndex == appliedIndex && store().isCheckpointed(),
+                    store().writtenBytes(),
                     Optional.ofNullable(lastError));
         }
     }
@@ -242,17 +247,17 @@ public final class Materializer implements AutoCloseable {
      */
     public StateCut cut() throws IOException {
         while (true) {
-            Tree present = tree;
-            DatabaseReader contents = store.reader();
+            StoredTree present = current;
+            DatabaseReader contents = present.store().reader();
             // Under the lock, because a content that is only in the database must be pinned before
             // a flush can replace it.
             synchronized (lock) {
-                if (tree == present) {
+                if (current == present) {
                     contents.pin();
-                    return new StateCut(present, contents, () -> release(contents));
+                    return new StateCut(present.tree(), contents, () -> release(contents));
                 }
             }
-            release(contents); // they may come from the database that was replaced meanwhile
+            release(contents); // they may come from the database that replaced this one
         }
     }
 
@@ -279,7 +284,7 @@ public final class Materializer implements AutoCloseable {
      */
     public Outcome apply(Entry entry) {
         Outcome outcome = applyToTree(entry);
-        hotFiles.applied(tree, entry, outcome);
+        hotFiles.applied(tree(), entry, outcome);
         return outcome;
     }
 
@@ -289,6 +294,7 @@ public final class Materializer implements AutoCloseable {
                 if (broken != null) {
                     throw new IllegalStateException(broken);
                 }
+                Tree tree = tree();
                 Outcome outcome = tree.apply(entry);
                 if (schedule.applied(tree.pendingBytes())) {
                     flushing.wake();
@@ -331,7 +337,7 @@ public final class Materializer implements AutoCloseable {
         synchronized (lock) {
             return broken != null
                     ? BackgroundTask.UNTIL_WOKEN
-                    : schedule.waitNanos(tree.pendingBytes(), flushedIndex());
+                    : schedule.waitNanos(tree().pendingBytes(), flushedIndex());
         }
     }
 
@@ -358,7 +364,7 @@ public final class Materializer implements AutoCloseable {
             if (broken != null) {
                 throw new StoreException(StoreException.Reason.FAILED, broken);
             }
-            drained = schedule.hasPending() ? tree.drainChanges() : null;
+            drained = schedule.hasPending() ? tree().drainChanges() : null;
             schedule.drained();
         }
     }
@@ -372,13 +378,13 @@ public final class Materializer implements AutoCloseable {
                     "the journal is synced to %d, the database would hold entry %d",
                     journal.syncedIndex(),
                     drained.appliedIndex());
-            store.flush(drained);
+            store().flush(drained);
         } catch (IOException | RuntimeException | Error e) {
             flushFailed(e);
             throw e;
         }
         synchronized (lock) {
-            tree.flushed(drained);
+            tree().flushed(drained);
             drained = null;
             schedule.committed();
             flushCount++;
@@ -392,9 +398,9 @@ public final class Materializer implements AutoCloseable {
 
     private void checkpoint() throws IOException {
         try {
-            store.checkpoint();
+            store().checkpoint();
             databaseUsable();
-            if (store.isCheckpointed() && hotFiles.hasLastingChangeAfter(reportedIndex)) {
+            if (store().isCheckpointed() && hotFiles.hasLastingChangeAfter(reportedIndex)) {
                 reportedIndex = flushedIndex();
                 checkpointListener.accept(reportedIndex);
             }
@@ -413,7 +419,7 @@ public final class Materializer implements AutoCloseable {
                         flushedIndex());
                 lastError = null;
             }
-            if (!store.isCheckpointed()) {
+            if (!store().isCheckpointed()) {
                 schedule.checkpointLater();
                 flushing.wake();
             }
@@ -469,7 +475,7 @@ public final class Materializer implements AutoCloseable {
                                         index,
                                         ProgressListener.NONE),
                         clock);
-        store.repairWith(repair);
+        store().repairWith(repair);
     }
 
     /** The repair of the database; null before {@link #enableRepair}. */
@@ -492,7 +498,7 @@ public final class Materializer implements AutoCloseable {
     public long copyTo(Path target) throws IOException {
         synchronized (stateLock) {
             flush();
-            Backups.copyWhole(store.file(), target);
+            Backups.copyWhole(store().file(), target);
             return DatabasePosition.of(target).orElseThrow().appliedIndex();
         }
     }
@@ -510,28 +516,38 @@ public final class Materializer implements AutoCloseable {
     public void install(Path snapshot, long index) throws IOException {
         synchronized (stateLock) {
             replaceState(snapshot, index);
-            tree.listeners().forEach(TreeListener::replaced);
+            tree().listeners().forEach(TreeListener::replaced);
         }
     }
 
     private void replaceState(Path snapshot, long index) throws IOException {
         synchronized (flushLock) {
-            try {
-                Path next = SnapshotInstallation.prepare(snapshot, index, journalId, store.file());
-                tree.keepContents();
-                Tree loaded = store.replaceBy(next, () -> load(new TreeLoader().inPlaceOf(tree)));
-                synchronized (lock) {
-                    tree = loaded;
-                    drained = null;
-                    schedule.reset();
-                    lastError = null;
-                    broken = null;
-                    databaseUsable();
-                }
-            } finally {
-                SnapshotInstallation.discardLeftovers(store.file());
+            StoredTree next = loadInPlaceOf(current, snapshot, index);
+            synchronized (lock) {
+                current = next;
+                drained = null;
+                schedule.reset();
+                lastError = null;
+                broken = null;
+                databaseUsable();
             }
         }
+    }
+
+    private StoredTree loadInPlaceOf(StoredTree present, Path snapshot, long index)
+            throws IOException {
+        SqliteStore before = present.store();
+        StoredTree next =
+                SnapshotInstallation.run(
+                        snapshot,
+                        index,
+                        journalId,
+                        before,
+                        store -> load(store, new TreeLoader().inPlaceOf(present.tree())));
+        next.store().repairWith(repair);
+        // The file has no name any more; its space is freed when the last reader releases the tree.
+        CLEANER.register(present.tree(), before::closeReplaced);
+        return next;
     }
 
     /** Stores everything in the database file and closes it. */
@@ -539,7 +555,7 @@ public final class Materializer implements AutoCloseable {
     public void close() throws IOException {
         synchronized (stateLock) {
             flushing.stop();
-            flushAndClose(store);
+            flushAndClose(store());
         }
     }
 

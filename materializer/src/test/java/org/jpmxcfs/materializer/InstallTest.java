@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -125,6 +129,24 @@ class InstallTest {
         assertEquals(index, DatabasePosition.of(copy).orElseThrow().appliedIndex());
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)));
+    }
+
+    /** A member asks for a snapshot because of such a row. */
+    @Test
+    void shouldReplaceAStateWithAContentThatCannotBeRead() throws Exception {
+        // given
+        old.materializer.flush();
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database());
+                Statement statement = connection.createStatement()) {
+            statement.execute("UPDATE tree SET data = X'000000' WHERE name = 'shared'");
+        }
+        assertThrows(UncheckedIOException.class, () -> content(old.materializer.tree(), "shared"));
+
+        // when
+        old.materializer.install(snapshot, NEW_INDEX);
+
+        // then
+        assertEquals(newDigest, digest(old.materializer.tree()));
     }
 
     @Test
@@ -264,16 +286,12 @@ class InstallTest {
 
         // when a replacement is in place, and cannot be loaded
         assertThrows(
-                IOException.class,
+                StoreException.class,
                 () ->
                         replace(
                                 old.store,
-                                () -> {
-                                    assertEquals(
-                                            NEW_INDEX,
-                                            DatabasePosition.of(database())
-                                                    .orElseThrow()
-                                                    .appliedIndex());
+                                next -> {
+                                    assertEquals(NEW_INDEX, next.position().appliedIndex());
                                     throw new IOException("not loaded");
                                 }));
 
@@ -303,9 +321,10 @@ class InstallTest {
         Files.copy(snapshot, prepared.resolve("config.db.incoming"));
         replace(
                 store,
-                () -> {
+                next -> {
                     copyDatabase(inPlace);
-                    return "";
+                    next.close();
+                    return next;
                 });
         copyDatabase(kept);
         copyDatabase(linked);
@@ -321,7 +340,7 @@ class InstallTest {
         shouldOpenAs(oldIndex, oldDigest, linked);
         shouldOpenAs(NEW_INDEX, newDigest, inPlace);
         shouldOpenAs(NEW_INDEX, newDigest, kept);
-        store.close();
+        store.closeReplaced();
         old = new Workbench(directory.resolve("unused.db"), new RecordingJournal(1), NO_CACHE);
     }
 
@@ -376,12 +395,9 @@ class InstallTest {
         return digest(old.materializer.tree());
     }
 
-    private void replace(SqliteStore store, SqliteStore.Loading<String> loading)
+    private void replace(SqliteStore store, SnapshotInstallation.Loading<SqliteStore> loading)
             throws IOException {
-        store.replaceBy(
-                SnapshotInstallation.prepare(
-                        snapshot, NEW_INDEX, Workbench.JOURNAL_ID, store.file()),
-                loading);
+        SnapshotInstallation.run(snapshot, NEW_INDEX, Workbench.JOURNAL_ID, store, loading);
     }
 
     /** Another node, whose journal has an id of its own. */

@@ -33,9 +33,10 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private final Path file;
     private final ExternalWriteDetector writeDetector;
     private ContentReader ownReader;
-    private DatabaseReader frozen; // opened on a full disk; null once a writer fits
+    private DatabaseReader frozen; // null except from freeze to thaw
     private volatile ContentSource contents; // that reader, or the frozen file
     private RowWriter writer; // null after a failure, until the next use
+    private boolean awaitsSpace; // opened on a full disk: frozen until a writer fits
     private boolean closed;
     private DatabaseRepair repair; // null if repairs are not enabled
     private volatile boolean isCheckpointed; // the database file alone is complete
@@ -81,6 +82,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         SqliteStore store = new SqliteStore(file, new DatabaseOpening(file).verify(trouble));
         store.frozen = DatabaseReader.openFrozen(file);
         store.contents = store.frozen;
+        store.awaitsSpace = true;
         store.isCheckpointed = true;
         store.writeDetector.replaced();
         return store;
@@ -118,7 +120,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     /** Passes everything except the contents to a loader; see {@link DatabaseReader#load}. */
     public void load(TreeLoader loader) throws StoreException {
-        try (DatabaseReader reader = frozen != null ? DatabaseReader.openFrozen(file) : reader()) {
+        try (DatabaseReader reader = awaitsSpace ? DatabaseReader.openFrozen(file) : reader()) {
             for (Finding warning : reader.load(loader)) {
                 LOG.warn("{}: {}", file, warning.text());
             }
@@ -138,7 +140,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             try {
                 return present.read(inode);
             } catch (UncheckedIOException e) {
-                // It may have been closed between the two lines above.
+                // It may have been closed between the two lines above, by freeze or thaw.
                 if (present == contents && !repair(present, e)) {
                     throw e;
                 }
@@ -283,15 +285,16 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     }
 
     private RowWriter writer() throws SQLException, StoreException {
-        if (writer == null && frozen == null) {
+        if (writer == null) {
+            if (awaitsSpace) {
+                new DatabaseOpening(file).prepare();
+            }
             writer = new RowWriter(file);
-        } else if (writer == null) {
-            new DatabaseOpening(file).prepare();
-            writer = new RowWriter(file);
-            contents = ownReader;
-            frozen.close();
-            frozen = null;
-            writeDetector.replaced();
+            if (awaitsSpace) {
+                awaitsSpace = false;
+                thaw();
+                writeDetector.replaced();
+            }
         }
         return writer;
     }
@@ -316,7 +319,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         }
         closed = true;
         ownReader.close();
-        if (frozen != null) {
+        if (awaitsSpace) {
             frozen.close();
             return;
         }
@@ -343,7 +346,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      * name and rebuilds ours.
      */
     public synchronized void repairIfTouched() throws StoreException {
-        if (repair == null || closed) {
+        if (repair == null || closed || frozen != null && !awaitsSpace) {
             return;
         }
         Touch touch;
@@ -448,51 +451,58 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     // --- replacement by a snapshot ---------------------------------------------------------------
 
-    @FunctionalInterface
-    public interface Loading<T> {
-        T load() throws IOException;
-    }
-
     /**
-     * Puts another database in the place of this one by one rename, and loads it. A crash leaves
-     * one of the two complete; if this fails, everything is as before. Throws {@code BUSY} if
-     * another process reads for too long.
+     * Ends all writing and copies the log into the database file, so that another file can take its
+     * name. From here on, {@link #read} returns the present contents, even if the file is renamed.
+     * Throws {@code BUSY} if another process reads for too long; nothing has changed then.
      */
-    public synchronized <T> T replaceBy(Path next, Loading<T> loading) throws IOException {
-        Path before = DatabaseFiles.beside(file, SnapshotInstallation.BEFORE);
-        DatabaseFiles.delete(before); // one that a crash has left must never be put back
-        copyLog();
-        boolean isDone = false;
+    synchronized void freeze() throws StoreException {
         try {
-            Files.createLink(before, file);
-            exchange(next);
-            DatabasePosition reached = new DatabaseOpening(file).prepare();
-            T loaded = loading.load();
-            state = reached; // only now may the journal drop what came before
-            isCheckpointed = false;
-            isDone = true;
-            return loaded;
-        } finally {
-            if (!isDone && Files.exists(before)) {
-                exchange(before);
+            if (!copyLog()) {
+                throw new StoreException(
+                        Reason.BUSY,
+                        file + " is being read by another process; wait for it or stop it");
             }
-            DatabaseFiles.delete(before);
+            frozen = DatabaseReader.openFrozen(file);
+            contents = frozen;
+            ownReader.close();
+            writer.close();
+            writer = null;
+        } catch (SQLException e) {
+            thaw();
+            closeWriter();
+            throw StoreException.of(file, e);
+        } catch (StoreException e) {
+            thaw();
+            throw e;
         }
     }
 
     // A state that is being compared or copied is read for a second or two.
-    private void copyLog() throws StoreException {
-        try {
-            for (int i = 0; i < COPY_TRIES; i++) {
-                if (writer().copyLog()) {
-                    return;
-                }
+    private boolean copyLog() throws SQLException, StoreException {
+        for (int i = 0; i < COPY_TRIES; i++) {
+            if (writer().copyLog()) {
+                return true;
             }
-        } catch (SQLException e) {
-            closeWriter();
-            throw StoreException.of(file, e);
         }
-        throw new StoreException(
-                Reason.BUSY, file + " is being read by another process; wait for it or stop it");
+        return false;
+    }
+
+    /** Undoes {@link #freeze}, after the file got its name back. */
+    synchronized void thaw() {
+        if (frozen != null && !awaitsSpace) {
+            ownReader = new ContentReader(file, ContentReader.WAIT_MAX);
+            contents = ownReader;
+            closeReplaced();
+            frozen = null;
+        }
+    }
+
+    public synchronized void closeReplaced() {
+        try {
+            frozen.close();
+        } catch (StoreException e) {
+            LOG.debug("{}: what was in its place before did not close", file, e);
+        }
     }
 }
