@@ -152,7 +152,7 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
      */
     public Tree loadEdited(List<String> leftOut) throws StoreException {
         TreeLoader loader = new TreeLoader();
-        query(open -> new StoreLoader(open, loader).loadTree())
+        query(open -> new StoreLoader(open, loader).loadEdited())
                 .forEach(finding -> leftOut.add(finding.text()));
         Tree tree = loader.load(this, new LockTable(() -> 0), Tree.CACHE_BYTES_DEFAULT);
         leftOut.addAll(loader.warnings());

@@ -17,6 +17,7 @@ final class StoreLoader {
     private final TreeLoader loader;
     private final RowSum sum = new RowSum();
     private final List<Finding> findings = new ArrayList<>();
+    private boolean leavesOutTooLarge;
 
     StoreLoader(Connection connection, TreeLoader loader) {
         this.connection = connection;
@@ -37,6 +38,12 @@ final class StoreLoader {
     }
 
     /** Reads only the table of pmxcfs, without files that no entry of the journal could hold. */
+    List<Finding> loadEdited() throws SQLException {
+        leavesOutTooLarge = true;
+        return loadTree();
+    }
+
+    /** Reads only the table of pmxcfs. */
     List<Finding> loadTree() throws SQLException {
         loadRows(StoredRow.SELECT_ALL, false);
         return findings;
@@ -66,7 +73,7 @@ final class StoreLoader {
             findings.add(Finding.warning(row.label() + " has the unknown type " + row.type()));
             return;
         }
-        if (type == NodeType.FILE && row.size() > Limits.FILE_BYTES_MAX) {
+        if (leavesOutTooLarge && type == NodeType.FILE && row.size() > Limits.FILE_BYTES_MAX) {
             findings.add(
                     Finding.warning(
                             "%s has %s bytes, more than a file may have: left out"

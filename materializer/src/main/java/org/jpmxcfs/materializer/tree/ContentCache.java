@@ -14,7 +14,7 @@ import java.util.Map;
 final class ContentCache {
     private final ContentSource source;
     private final Nodes nodes;
-    private long bytesMax;
+    private final long bytesMax;
     // The flushed contents in memory, oldest first; guarded by the lock, as is their size.
     private final Map<TreeNode, Content> held = new LinkedHashMap<>();
     private long bytes;
@@ -25,13 +25,13 @@ final class ContentCache {
         this.bytesMax = bytesMax;
     }
 
-    /** The current content of a file, or null when the file was deleted meanwhile. */
-    Content get(TreeNode node) {
+    /** The current content of a file, cached if wanted; null when it was deleted meanwhile. */
+    Content get(TreeNode node, boolean isCached) {
         while (true) {
             Attributes before = node.attributes;
             Content present = node.content;
             if (present != null) {
-                if (!node.touched) {
+                if (!node.touched && isCached) {
                     node.touched = true;
                 }
                 return present;
@@ -43,7 +43,9 @@ final class ContentCache {
                     return null;
                 }
                 checkSize(before, loaded);
-                keep(node, before, loaded);
+                if (isCached) {
+                    keep(node, before, loaded);
+                }
                 return loaded;
             }
         }
@@ -81,16 +83,6 @@ final class ContentCache {
     synchronized void removed(TreeNode node) {
         Content present = held.remove(node);
         bytes -= present == null ? 0 : present.capacity();
-    }
-
-    /** Loads all contents and keeps them, because the source is about to have others. */
-    synchronized void keepAll() {
-        bytesMax = Long.MAX_VALUE;
-        for (TreeNode node : nodes.all()) {
-            if (!node.attributes.isDirectory() && node.content == null) {
-                node.replaceContent(null, load(node.attributes, source));
-            }
-        }
     }
 
     /** The memory of flushed contents, in bytes. */

@@ -109,7 +109,7 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
             return Outcome.refused(refusal);
         }
         boolean replacesAll = offset == 0 && data.length >= node.attributes.size();
-        Content before = replacesAll ? Content.EMPTY : contents.get(node);
+        Content before = replacesAll ? Content.EMPTY : contents.get(node, true);
         store(node, before.write(offset, data));
         return Outcome.written(data.length);
     }
@@ -128,7 +128,7 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
         if (refusal != null) {
             return Outcome.refused(refusal);
         }
-        store(node, size == 0 ? Content.EMPTY : contents.get(node).resize(size));
+        store(node, size == 0 ? Content.EMPTY : contents.get(node, true).resize(size));
         return Outcome.done();
     }
 

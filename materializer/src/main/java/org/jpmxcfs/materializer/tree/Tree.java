@@ -187,10 +187,16 @@ public final class Tree {
 
     /** The content of a file, or null if there is no such file. */
     public Content content(long inode) {
+        return content(inode, true);
+    }
+
+    private Content content(long inode, boolean isCached) {
         while (true) {
             TreeNode node = nodes.get(inode);
             Content content =
-                    node == null || node.attributes.isDirectory() ? null : contents.get(node);
+                    node == null || node.attributes.isDirectory()
+                            ? null
+                            : contents.get(node, isCached);
             // A transfer may have replaced the file by another one.
             if (content != null || node == null || node == nodes.get(inode)) {
                 return content;
@@ -204,23 +210,28 @@ public final class Tree {
                 () -> {
                     Attributes found = find(at);
                     return found == null ? NO_FILE : found.inode();
-                });
+                },
+                true);
     }
 
-    /** The configuration of a guest, or null if there is no such guest. */
+    /**
+     * The configuration of a guest, or null if there is no such guest. It is not cached: callers
+     * read those of all guests, and collecting what that evicts would stall all requests.
+     */
     public Content guestConfig(long id) {
         return content(
                 () -> {
                     Guest guest = guests().get(id);
                     return guest == null ? NO_FILE : guest.inode();
-                });
+                },
+                false);
     }
 
     /** Finds and reads a file. If it is replaced in between, the lookup finds the next one. */
-    private Content content(LongSupplier lookup) {
+    private Content content(LongSupplier lookup, boolean isCached) {
         long inode = lookup.getAsLong();
         while (true) {
-            Content content = content(inode);
+            Content content = content(inode, isCached);
             long present = content == null ? lookup.getAsLong() : inode;
             if (present == inode) {
                 return content;
@@ -335,14 +346,6 @@ public final class Tree {
                 contents.flushed(node, row.content());
             }
         }
-    }
-
-    /**
-     * Makes readers independent of the database, which is about to hold another tree. Takes as much
-     * memory as the tree has contents. <em>Writer.</em>
-     */
-    public void keepContents() {
-        contents.keepAll();
     }
 
     /** The transfer that is not committed yet, or null. <em>Writer.</em> */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import java.util.List;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -165,6 +166,24 @@ class ContentCacheTest {
         apply(new Mutation.Delete(Location.of("f")));
 
         // then
+        assertEquals(0, tree.cachedBytes());
+    }
+
+    @Test
+    void shouldNotCacheTheConfigurationsOfGuestsThatAreSearched() {
+        // given
+        for (String directory : List.of("nodes", "nodes/n1", "nodes/n1/lxc")) {
+            apply(new Mutation.MakeDirectory(Location.of(directory)));
+        }
+        apply(new Mutation.Create(Location.of("nodes/n1/lxc/100.conf")));
+        write("nodes/n1/lxc/100.conf", "a: 1");
+        flush();
+
+        // when
+        byte[] config = tree.guestConfig(100).toBytes();
+
+        // then
+        assertEquals("a: 1", Names.ofBytes(config));
         assertEquals(0, tree.cachedBytes());
     }
 }
