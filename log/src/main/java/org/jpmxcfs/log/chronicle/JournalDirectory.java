@@ -47,6 +47,7 @@ final class JournalDirectory {
     static final int CLOSE_MARK_BYTES = 4;
     private static final String SUFFIX = ".cq4";
     private static final String COMPRESSED_SUFFIX = ".gz";
+    private static final String ASIDE = ".damaged-";
     private static final String NAME_FORM = "yyyyMMdd-HHmm";
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern(NAME_FORM).withZone(ZoneOffset.UTC);
@@ -82,11 +83,21 @@ final class JournalDirectory {
         return Integer.parseInt(name, start, end, 10);
     }
 
-    /** Gives the file of a segment, compressed or not, a dated name; returns that. */
+    /** A free name for a damaged file. Earlier versions refuse a journal with other names. */
+    static Path asideOf(Path file, Instant now) {
+        return DatedCopy.free(Path.of(file + ASIDE + DatedCopy.stamp(now)));
+    }
+
+    /** Renames the file of a segment, compressed or not; returns the new names. */
     static List<Path> putAside(Path segment, Instant now) throws IOException {
         List<Path> kept = new ArrayList<>();
-        DatedCopy.put(segment, now).ifPresent(kept::add);
-        DatedCopy.put(compressed(segment), now).ifPresent(kept::add);
+        for (Path file : List.of(segment, compressed(segment))) {
+            if (Files.exists(file)) {
+                Path aside = asideOf(file, now);
+                DurableFiles.move(file, aside);
+                kept.add(aside);
+            }
+        }
         return kept;
     }
 
@@ -206,13 +217,8 @@ final class JournalDirectory {
         return name.equals("lock") // of earlier versions
                 || name.equals(METADATA)
                 || name.equals("lost+found")
-                || isPutAside(name)
+                || name.contains(ASIDE)
                 || name.startsWith(".");
-    }
-
-    private static boolean isPutAside(String name) {
-        int length = NAME_FORM.length() + SUFFIX.length();
-        return name.length() > length && isSegment(name.substring(0, length));
     }
 
     static void createDirectory(Path directory) throws JournalException {

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.JournalException;
 
@@ -89,7 +88,7 @@ final class Repair {
 
     private void exchange(Path damaged, Path rebuilt) throws IOException {
         Path file = JournalDirectory.storedFile(damaged);
-        Path kept = DatedCopy.nameOf(file, now);
+        Path kept = JournalDirectory.asideOf(file, now);
         Files.createLink(kept, file);
         aside.add(0, kept);
         DurableFiles.sync(directory);

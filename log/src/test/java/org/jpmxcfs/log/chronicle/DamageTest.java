@@ -116,7 +116,7 @@ class DamageTest {
         assertEquals(3 * PER_SEGMENT, damage.lostIndex());
         assertFalse(damage.afterPowerCut());
         assertEquals(2, aside.size());
-        assertTrue(aside.get(0).toString().contains(".cq4.2"));
+        assertTrue(aside.get(0).toString().contains(".cq4.damaged-"));
         try (ChronicleJournal journal = open()) {
             assertEquals(Doubt.ANYTHING, journal.doubt());
         }
