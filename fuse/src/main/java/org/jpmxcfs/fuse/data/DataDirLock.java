@@ -2,14 +2,17 @@ package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.HiddenFiles;
 import org.jpmxcfs.fuse.machine.MountPoints;
@@ -21,16 +24,18 @@ import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 
 /**
- * Keeps a data directory to one process, by the file that pmxcfs locks, too. The kernel releases
- * the lock when the process dies. A file beside it notes the process and its mount point.
+ * Keeps a data directory to one process. It locks the file that pmxcfs locks, and the directory
+ * itself, since that file may be deleted. The kernel releases both when the process dies. Another
+ * file notes the process and its mount point.
  */
 public final class DataDirLock implements AutoCloseable {
     private static final Path LOCKS = Path.of("/proc/locks");
 
     private final DataDirectory data;
-    private volatile FileIdentity file;
-    private int descriptor; // guarded by this, as the note
-    private String note = ProcessHandle.current().pid() + "\n";
+    private final Map<Path, Held> held = new ConcurrentHashMap<>(); // changed under this
+    private String note = ProcessHandle.current().pid() + "\n"; // guarded by this
+
+    private record Held(FileIdentity file, int descriptor) {}
 
     /** Another process uses the data directory. */
     static final class InUseException extends UserException {
@@ -41,23 +46,23 @@ public final class DataDirLock implements AutoCloseable {
         }
     }
 
-    private DataDirLock(DataDirectory data) throws IOException {
+    private DataDirLock(DataDirectory data) {
         this.data = data;
-        lock();
     }
 
     /** Also completes what a killed command has begun. */
     public static DataDirLock take(DataDirectory data) throws UserException {
-        DataDirLock taken = null;
+        DataDirLock taken = new DataDirLock(data);
         try {
-            taken = new DataDirLock(data);
+            if (isNoteLocked(data)) {
+                throw inUse(data);
+            }
+            taken.lock();
             NodeRecord.settle(data);
             taken.writeNote();
             return taken;
         } catch (IOException e) {
-            if (taken != null) {
-                taken.close();
-            }
+            taken.close();
             throw unusable(data, e);
         }
     }
@@ -75,8 +80,28 @@ public final class DataDirLock implements AutoCloseable {
         if (!Files.isWritable(path)) {
             throw new AccessDeniedException(path.toString());
         }
-        descriptor = Libc.lock(path.toString()).orElseThrow(() -> inUse(data));
-        file = FileIdentity.of(path);
+        lock(data.path());
+        lock(path);
+    }
+
+    private void lock(Path path) throws UserException {
+        Held before = held.get(path);
+        if (before == null || !before.file.isInPlace()) {
+            int descriptor = Libc.lock(path.toString()).orElseThrow(() -> inUse(data));
+            held.put(path, new Held(FileIdentity.of(path), descriptor));
+            if (before != null) {
+                Libc.close(before.descriptor);
+            }
+        }
+    }
+
+    /** Whether an earlier version runs. Some lock only the note, with fcntl(2). */
+    private static synchronized boolean isNoteLocked(DataDirectory data) {
+        try (FileChannel note = FileChannel.open(data.holder())) {
+            return note.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (IOException noneOrNotOurs) {
+            return false;
+        }
     }
 
     private static UserException unusable(DataDirectory data, IOException e) {
@@ -89,24 +114,22 @@ public final class DataDirLock implements AutoCloseable {
             boolean isFile = Files.isRegularFile(Path.of(there.getFile()));
             reason = isFile ? "it is a file" : "its disk fails: see 'dmesg'";
         }
+        String remedy = e instanceof AccessDeniedException ? "run it as root" : "correct that";
         return new UserException(
-                "%s: data directory cannot be used (%s); correct that, or choose another --data-dir"
-                        .formatted(data, reason));
+                "%s: data directory cannot be used (%s); %s, or choose another --data-dir"
+                        .formatted(data, reason, remedy));
     }
 
     /** Whether both files still exist, so that other processes see the lock. */
     public boolean isInPlace() {
-        return file.isInPlace() && Files.exists(data.holder());
+        return held.values().stream().allMatch(one -> one.file.isInPlace())
+                && Files.exists(data.holder());
     }
 
     /** Takes the lock again if its file was deleted, moved or replaced. */
     public synchronized void takeAgain() throws UserException {
         try {
-            if (!file.isInPlace()) {
-                int deleted = descriptor;
-                lock();
-                Libc.close(deleted);
-            }
+            lock();
             writeNote();
         } catch (IOException e) {
             throw unusable(data, e);
@@ -115,9 +138,13 @@ public final class DataDirLock implements AutoCloseable {
 
     /** Whether a daemon of this program or of pmxcfs has the directory. For other processes. */
     public static boolean isTaken(DataDirectory data) {
-        OptionalInt lock = Libc.lock(data.lockFile().toString());
+        return isLocked(data.path()) || isLocked(data.lockFile()) || isNoteLocked(data);
+    }
+
+    private static boolean isLocked(Path path) {
+        OptionalInt lock = Libc.lock(path.toString());
         lock.ifPresent(Libc::close);
-        return lock.isEmpty() && Files.exists(data.lockFile());
+        return lock.isEmpty() && Files.exists(path);
     }
 
     /** Notes the mount point, for {@link #mountPoint}. */
@@ -193,7 +220,7 @@ public final class DataDirLock implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        Libc.close(descriptor);
+        held.values().forEach(one -> Libc.close(one.descriptor));
     }
 
     private static UserException inUse(DataDirectory data) {

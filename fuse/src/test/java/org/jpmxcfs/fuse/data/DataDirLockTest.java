@@ -59,6 +59,52 @@ class DataDirLockTest {
         held.close();
     }
 
+    /** Administrators delete lock files that seem stale. */
+    @Test
+    void shouldKeepAnotherDaemonOutAfterItsFilesWereDeleted() throws Exception {
+        // given
+        DataDirLock held = take();
+        Files.delete(dir.resolve(".pmxcfs.lockfile"));
+        Files.delete(dir.resolve(".lockfile"));
+
+        // when, then
+        assertThrows(UserException.class, this::take);
+        assertTrue(DataDirLock.isTaken(new DataDirectory(dir)));
+        held.takeAgain();
+        assertEquals(1, flock());
+        held.close();
+        take().close();
+    }
+
+    @Test
+    void shouldBeRefusedWhereAnEarlierVersionHasLockedOnlyItsNote() throws Exception {
+        // given a process with a write lock by fcntl(F_SETLK)
+        String script =
+                """
+                open(my $note, '>', $ARGV[0]) or die;
+                fcntl($note, 6, my $lock = pack('s x30', 1)) or die;
+                syswrite($note, "$$\\n");
+                syswrite(STDOUT, "held\\n");
+                sleep 600;
+                """;
+        Process other =
+                new ProcessBuilder("perl", "-e", script, dir.resolve(".lockfile").toString())
+                        .start();
+        try {
+            assertEquals("held", other.inputReader().readLine());
+
+            // when
+            String text = assertThrows(UserException.class, this::take).getMessage();
+
+            // then
+            assertTrue(text.contains("process id " + other.pid()), text);
+            assertTrue(DataDirLock.isTaken(new DataDirectory(dir)));
+        } finally {
+            other.destroyForcibly().waitFor();
+        }
+        take().close();
+    }
+
     @Test
     void shouldKeepOtherProgramsOutUntilItIsClosed() throws Exception {
         // given

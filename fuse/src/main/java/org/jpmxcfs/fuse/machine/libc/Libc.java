@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.machine.libc;
 
 import com.kenai.jffi.Library;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ public final class Libc {
     private static final int MNT_DETACH = 2;
     static final int AT_FDCWD = -100;
     private static final int RENAME_EXCHANGE = 2;
+    private static final int O_RDONLY = 0;
     private static final int O_RDWR = 2;
     private static final int O_CLOEXEC = 02000000;
     private static final int F_SETFD = 2;
@@ -245,12 +247,13 @@ public final class Libc {
     }
 
     /**
-     * Locks an existing file by flock(2) without waiting. The JDK locks by fcntl(2), which programs
-     * that use flock(2) do not see. Returns the descriptor that holds the lock; empty if another
-     * process has it, or the file cannot be opened.
+     * Locks a file or directory by flock(2) without waiting. The JDK locks by fcntl(2), which
+     * programs that use flock(2) do not see. Returns the descriptor that holds the lock; empty if
+     * another process has it, or the file cannot be opened.
      */
     public static OptionalInt lock(String file) {
-        int descriptor = FUNCTIONS.open(file, O_RDWR | O_CLOEXEC);
+        int access = Files.isDirectory(Path.of(file)) ? O_RDONLY : O_RDWR; // NFS needs a writer
+        int descriptor = FUNCTIONS.open(file, access | O_CLOEXEC);
         if (descriptor >= 0 && FUNCTIONS.flock(descriptor, LOCK_EX_NONBLOCKING) != 0) {
             FUNCTIONS.close(descriptor);
             return OptionalInt.empty();
