@@ -61,8 +61,7 @@ public record ArchiveWriter(CmsWriter encryption, SecretKey ownKey) {
      * then, and only its owner can read it. After a failure the target is as it was.
      */
     public void write(Manifest manifest, Path content, Path target) throws IOException {
-        try (PrivateDirectory directory =
-                PrivateDirectory.in(target.toAbsolutePath().getParent())) {
+        try (PrivateDirectory directory = PrivateDirectory.beside(target)) {
             Path unfinished = directory.path().resolve("archive");
             Files.createFile(unfinished, FileTree.OWNER_FILE);
             try (OutputStream file =

@@ -119,6 +119,10 @@ final class Tar {
 
         /** The next file, whose content must be copied next; empty at the end of the archive. */
         Optional<Header> next() throws IOException {
+            return next(true);
+        }
+
+        private Optional<Header> next(boolean mayHaveAttributes) throws IOException {
             byte[] header = source.readNBytes(BLOCK_BYTES);
             if (header.length < BLOCK_BYTES) {
                 throw new EOFException("its end is missing");
@@ -128,9 +132,9 @@ final class Tar {
                 return Optional.empty();
             }
             long bytes = Long.parseLong(text(header, SIZE, TIME).strip(), 8);
-            if (header[TYPE] == ATTRIBUTES) {
+            if (header[TYPE] == ATTRIBUTES && mayHaveAttributes) {
                 source.skipNBytes(bytes + paddingBytes(bytes));
-                return next();
+                return next(false);
             }
             if (header[TYPE] != FILE) {
                 throw new IOException(name + " is not a regular file");

@@ -177,6 +177,25 @@ class ArchiveTest {
         assertEquals(5, Files.size(directory.resolve("inner/list")));
     }
 
+    /** It holds secrets in the clear, and may be as large as the history. */
+    @Test
+    void shouldDeleteWhatAKilledCommandHasLeftOnThisMachineAtOnce() throws Exception {
+        // given
+        Process killed = new ProcessBuilder("true").start();
+        killed.waitFor();
+        Path left = Files.createDirectory(dir.resolve(".archive-" + killed.pid() + "-4711"));
+        Files.writeString(left.resolve("key"), "x");
+
+        // when
+        try (PrivateDirectory used = PrivateDirectory.in(dir)) {
+            PrivateDirectory.in(dir).close();
+
+            // then
+            assertFalse(Files.exists(left));
+            assertTrue(Files.exists(used.path()));
+        }
+    }
+
     @Test
     void shouldDeleteOnlyItsOwnUnfinishedArchives() throws IOException {
         // given files beside the archive without a write for two days
