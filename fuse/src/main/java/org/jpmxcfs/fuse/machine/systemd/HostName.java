@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.machine.systemd;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 import org.jpmxcfs.log.util.UserException;
 
@@ -21,11 +23,13 @@ public final class HostName {
 
     /** The addresses of a host in the system's order; Java would put those of IPv4 first. */
     public static List<String> addresses(String host) throws IOException {
-        return ProgramRun.of(List.of("getent", "ahosts", host))
-                .text()
-                .lines()
-                .map(line -> line.split(" ", 2)[0])
-                .distinct()
-                .toList();
+        // Not by ProgramRun, whose temporary file fails on a full disk.
+        Process getent =
+                new ProcessBuilder("getent", "ahosts", host)
+                        .redirectError(Redirect.DISCARD)
+                        .start();
+        try (BufferedReader output = getent.inputReader()) {
+            return output.lines().map(line -> line.split(" ", 2)[0]).distinct().toList();
+        }
     }
 }
