@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class DatabaseFingerprint {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseFingerprint.class);
     private static final String CLOSED = "closed";
-    private static final int WORDS = 5;
+    private static final String LINE = "\\w+ [0-9a-f-]{36} \\d{1,18}( -?\\d+){2}";
 
     private final Path file;
     private final Path database;
@@ -62,11 +62,11 @@ final class DatabaseFingerprint {
         return isOfJournal ? Long.parseLong(line.get(2)) : -1;
     }
 
-    /** The words of the file; none if it is missing or was not written completely. */
+    /** The words of the file; none if it is missing or damaged. */
     private List<String> read() {
         try {
-            List<String> words = List.of(Files.readString(file).strip().split(" "));
-            return words.size() == WORDS ? words : List.of();
+            String line = Files.readString(file).strip();
+            return line.matches(LINE) ? List.of(line.split(" ")) : List.of();
         } catch (IOException none) {
             return List.of();
         }

@@ -184,7 +184,8 @@ public final class Recovery {
             List<String> leftOut = new ArrayList<>();
             Tree present = reader.loadEdited(leftOut);
             long index = found.position().appliedIndex();
-            return leftOut.isEmpty() && treeAt(index, then -> hasBadRowsOnly(then, present));
+            return leftOut.isEmpty()
+                    && treeAt(data.base(), index, then -> hasBadRowsOnly(then, present));
         } catch (IOException | RuntimeException e) {
             LOG.debug("{}: its rows cannot be compared with the journal", data.database(), e);
             return false;
@@ -239,25 +240,34 @@ public final class Recovery {
 
     /** The {@code corosync.conf} of the tree that a start would begin with. */
     public Conf storedConf(Stored stored) throws IOException {
+        boolean hasJournal = stored.journal() == StartFacts.Journal.WHOLE;
+        if (stored.database() == DatabaseVerdict.USABLE && hasJournal) {
+            try {
+                Backups.copyWhole(data.database(), rebuilt);
+                return treeAt(rebuilt, Long.MAX_VALUE, Conf::in);
+            } catch (UserException | JournalException damaged) {
+                // The database has all entries, or the start is refused.
+            } finally {
+                Backups.discard(rebuilt);
+            }
+        }
         if (stored.database() == DatabaseVerdict.USABLE
                 || stored.database() == DatabaseVerdict.CHANGED) {
             try (DatabaseReader tree = DatabaseReader.openEdited(data.database())) {
                 return Conf.in(tree.loadEdited(new ArrayList<>()));
             }
         }
-        return stored.journal() == StartFacts.Journal.WHOLE
-                ? treeAt(Long.MAX_VALUE, Conf::in)
-                : Conf.NONE;
+        return hasJournal ? treeAt(data.base(), Long.MAX_VALUE, Conf::in) : Conf.NONE;
     }
 
     /** Reads the tree as of an entry of the journal, or of its last one. */
-    private <T> T treeAt(long index, Function<Tree, T> read) throws IOException {
+    private <T> T treeAt(Path base, long index, Function<Tree, T> read) throws IOException {
         try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal());
                 Timeline past =
                         Timeline.open(
                                 journal.snapshot(),
                                 journal.id(),
-                                data.base(),
+                                base,
                                 HistoryIndex.in(data.journal()));
                 Replayer then = past.at(Math.min(index, past.lastIndex()), ProgressListener.NONE)) {
             return read.apply(then.tree());
@@ -428,7 +438,7 @@ public final class Recovery {
                                                 : "",
                                         last));
             }
-            if (last > 0 || conf.isPresent()) {
+            if (last > 0 || before.nodeCount() > 1 || conf.isPresent()) {
                 new DatabaseImport(former.journal(), former.materializer(), clock)
                         .importTree(wanted, 0, "begun anew, as config.db was missing");
             }

@@ -82,6 +82,48 @@ class EditedDatabaseTest {
     }
 
     @Test
+    void shouldKeepAFileThatIsTooLargeInADatabaseThatItBeginsWith() throws Exception {
+        // given
+        Path alone = Files.createDirectory(dir.resolve("alone")).resolve("config.db");
+        Backups.exportTo(database, alone);
+        StoredNode.sql(alone, "UPDATE tree SET data = zeroblob(2000000) WHERE name = '100.conf'");
+
+        // when
+        try (StoredNode node = StoredNode.open(alone.getParent())) {
+            // then
+            assertNotNull(node.materializer.tree().find(GUEST));
+        }
+    }
+
+    @Test
+    void shouldStartWhenTheRecordOfTheDatabaseIsDamaged() throws Exception {
+        // given
+        String[] words = Files.readString(dir.resolve(".written")).split(" ");
+        Files.writeString(dir.resolve(".written"), "open " + words[1] + " 1# 0 0\n");
+
+        // when, then
+        assertCalm();
+    }
+
+    @Test
+    void shouldPredictAStartByChangesThatOnlyTheJournalHas() throws Exception {
+        // given the files after a crash
+        byte[] behind = Files.readAllBytes(database);
+        try (StoredNode node = open()) {
+            node.delete("corosync.conf");
+        }
+        Files.write(database, behind);
+        Files.delete(dir.resolve(".written"));
+        Recovery recovery = Recovery.withDefaults(new DataDirectory(dir), line -> {});
+
+        // when
+        StartFacts.Conf conf = recovery.storedConf(recovery.examine());
+
+        // then
+        assertEquals(Optional.empty(), conf.text());
+    }
+
+    @Test
     void shouldTakeOverRowsThatWereChangedInsertedAndRenamed() throws Exception {
         // given
         long before = lastIndex();

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.NodeState.Joining;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,28 @@ class MissingDatabaseTest {
             // then
             assertEquals(1, node.materializer().tree().nodeCount());
             assertTrue(told.toString().contains("'jpmxcfs replay --to=" + last), told.toString());
+        }
+    }
+
+    @Test
+    void shouldNotServeTheTreeOfAClusterThatWasTakenOverAndNeverChanged() throws Exception {
+        // given
+        try (StoredNode node = StoredNode.open(dir)) {
+            node.write("corosync.conf", Names.ofBytes(conf("node1", "node2")));
+        }
+        Path exported = Files.createDirectory(dir.resolve("taken")).resolve("config.db");
+        Backups.exportTo(dir.resolve("config.db"), exported);
+        dir = exported.getParent();
+        try (StoredNode node = StoredNode.open(dir)) {
+            assertEquals(0, node.lastIndex());
+        }
+        Files.delete(exported);
+
+        // when
+        try (StartedNode node = start(null)) {
+            // then
+            assertEquals(1, node.materializer().tree().nodeCount());
+            assertNotNull(node.treeAt(0).find(GUEST));
         }
     }
 
