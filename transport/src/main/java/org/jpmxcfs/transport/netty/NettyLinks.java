@@ -50,8 +50,10 @@ public final class NettyLinks implements Links, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyLinks.class);
     private static final long CLOSE_SECONDS_MAX = 2;
     private static final int BACKLOG = 256;
-
     private static final int NAMES_MAX = 1024;
+
+    /** Limit for simultaneous handshakes: on a busy machine, more would all exceed their time. */
+    private static final int SECURING_MAX = 4;
 
     /** Most published keys: the status entries of a node, and as many samples. */
     private static final int KEYS_MAX = 8192;
@@ -88,6 +90,9 @@ public final class NettyLinks implements Links, AutoCloseable {
     private final Channel server;
     private final Alarm nextTick;
     private long tickedNanos = System.nanoTime();
+    private boolean isTickSoon;
+    // By key: however long the loop is held up, one value of each waits for it. Any thread.
+    private final Map<String, byte[]> unpublished = new ConcurrentHashMap<>();
     private final Map<Integer, PeerLink> byId = new HashMap<>();
     private boolean hasMembers;
     private long lastLinkedNanos; // when any peer was last linked
@@ -280,14 +285,17 @@ public final class NettyLinks implements Links, AutoCloseable {
      * would end all later ticks.
      */
     private void tick() {
+        long restNanos = IDLE_TICK_NANOS;
         try {
             advance(System.nanoTime());
             checkAll();
+            restNanos = Math.max(BUSY_TICK_NANOS, dialMissing());
         } catch (RuntimeException e) {
             LOG.error("links: a turn was not finished", e);
         }
         boolean isIdle = byId.isEmpty() && unidentified.isEmpty();
-        nextTick.set(isIdle ? Long.MAX_VALUE : IDLE_TICK_NANOS, tickedNanos);
+        isTickSoon = false;
+        nextTick.set(isIdle ? Long.MAX_VALUE : restNanos, tickedNanos);
     }
 
     void advance(long nowNanos) {
@@ -295,9 +303,12 @@ public final class NettyLinks implements Links, AutoCloseable {
         tickedNanos = nowNanos;
     }
 
-    /** Ticks besides the usual times, because something has changed. */
+    /** Brings the next tick forward, because something has changed. */
     void tickSoon() {
-        loop.schedule(this::tick, BUSY_TICK_NANOS, TimeUnit.NANOSECONDS);
+        if (!isTickSoon) {
+            isTickSoon = true;
+            nextTick.set(BUSY_TICK_NANOS, System.nanoTime());
+        }
     }
 
     private void checkAll() {
@@ -306,6 +317,23 @@ public final class NettyLinks implements Links, AutoCloseable {
             peerLink.tick();
             lastLinkedNanos = peerLink.isUp() ? nanos : lastLinkedNanos;
         }
+    }
+
+    /** Returns the time until more is to be dialled, up to that of an idle tick. */
+    private long dialMissing() {
+        int securing = 0;
+        for (PeerLink peerLink : byId.values()) {
+            securing += peerLink.isSecuring() ? 1 : 0;
+        }
+        long restNanos = IDLE_TICK_NANOS;
+        for (PeerLink peerLink : byId.values()) {
+            if (securing < SECURING_MAX && peerLink.restNanos() <= 0) {
+                peerLink.dial();
+                securing++;
+            }
+            restNanos = Math.min(restNanos, peerLink.restNanos());
+        }
+        return restNanos;
     }
 
     // --- messages and values --------------------------------------------------------------------
@@ -346,27 +374,23 @@ public final class NettyLinks implements Links, AutoCloseable {
             throw new IllegalArgumentException(
                     "a key of " + key.length() + " with a value of " + value.length + " bytes");
         }
-        byte[] published = value.clone();
-        runOnLoop(
-                () -> {
-                    if (hasRoomFor(key)) {
-                        values.put(key, published);
-                        byId.values().forEach(peerLink -> peerLink.sendValues(List.of(key)));
-                    } else {
-                        log.warn(
-                                "values",
-                                "status entry %s is not told to other nodes: more than %d keys"
-                                        .formatted(key, KEYS_MAX));
-                    }
-                });
+        if (unpublished.put(key, value.clone()) == null) {
+            runOnLoop(() -> sendValue(key, unpublished.remove(key)));
+        }
     }
 
-    private boolean hasRoomFor(String key) {
+    private void sendValue(String key, byte[] value) {
         if (values.size() >= KEYS_MAX && !values.containsKey(key)) {
             // A disconnected member that has a deleted value keeps it until this node restarts.
             values.values().removeIf(old -> old.length == 0);
+            if (values.size() >= KEYS_MAX) {
+                String text = "status entry %s is not told to other nodes: more than %d keys";
+                log.warn("values", text.formatted(key, KEYS_MAX));
+                return;
+            }
         }
-        return values.size() < KEYS_MAX || values.containsKey(key);
+        values.put(key, value);
+        byId.values().forEach(peerLink -> peerLink.sendValues(List.of(key)));
     }
 
     /** Each linked member by node id. Any thread. */

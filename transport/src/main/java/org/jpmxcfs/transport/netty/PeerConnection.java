@@ -317,6 +317,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return stage == Stage.OPEN;
     }
 
+    boolean isSecuring() {
+        return channel != null && channel.isActive() && !isOpen();
+    }
+
     /** Whether the peer is known to take the connection for open. */
     boolean isConfirmed() {
         return isDialled || hasReceived;

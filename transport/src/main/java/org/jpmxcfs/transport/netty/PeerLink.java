@@ -96,9 +96,20 @@ final class PeerLink {
         if (linked && !up) {
             review();
         }
-        if (connections.isEmpty() && links.nanos >= dialAtNanos) {
-            connections.add(PeerConnection.dial(links, this));
-        }
+    }
+
+    /** Time until the peer is to be dialled; unlimited while there is a connection. */
+    long restNanos() {
+        return connections.isEmpty() ? dialAtNanos - links.nanos : Long.MAX_VALUE;
+    }
+
+    void dial() {
+        connections.add(PeerConnection.dial(links, this));
+    }
+
+    /** Whether a handshake is under way. Open connections come after one that is not. */
+    boolean isSecuring() {
+        return !connections.isEmpty() && connections.get(0).isSecuring();
     }
 
     private boolean isRedundant(PeerConnection own) {

@@ -78,8 +78,7 @@ public final class CmsWriter {
      */
     public OutputStream open(OutputStream target) throws IOException {
         try {
-            // Closed twice, it ends the message once; a stream of BouncyCastle would do so each
-            // time.
+            // Closed twice, it ends the message once, unlike a stream of BouncyCastle.
             return new BufferedOutputStream(
                     generator.open(
                             target,

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -337,6 +339,27 @@ class NettyLinksTest {
                         one.links.advance(System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
                         assertEquals(TimeUnit.MILLISECONDS.toNanos(250), one.links.nanos - before);
                     });
+        }
+    }
+
+    @Test
+    void shouldKeepOneValueOfAKeyWhileTheLoopIsHeldUp() throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1))) {
+            SingleThreadEventExecutor loop = (SingleThreadEventExecutor) one.links.loop;
+            one.onLoop(
+                    () -> {
+                        for (int i = 0; i < 100; i++) {
+                            one.publish("key", "value " + i);
+                        }
+                        assertTrue(loop.pendingTasks() < 10, loop.pendingTasks() + " tasks");
+                    });
+            one.onLoop(
+                    () ->
+                            assertEquals(
+                                    "value 99",
+                                    new String(
+                                            one.links.values.get("key"),
+                                            StandardCharsets.US_ASCII)));
         }
     }
 

@@ -2,9 +2,16 @@ package org.jpmxcfs.transport.netty;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLServerSocket;
@@ -24,6 +31,44 @@ class SilentPeerTest {
 
     private final TestCluster cluster = new TestCluster();
     private final LinkIdentity silent = cluster.identity(2);
+
+    @Test
+    void shouldBeginNoMoreThanFourHandshakesAtATime() throws IOException {
+        List<Socket> accepted = new ArrayList<>();
+        try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+                TestNode one = new TestNode(cluster.identity(1))) {
+            // given four members that do not answer the beginning of a handshake
+            Member[] members = new Member[5];
+            Arrays.setAll(
+                    members,
+                    i ->
+                            new Member(
+                                    i + 2,
+                                    "node" + (i + 2),
+                                    "127.0.0.1",
+                                    server.getLocalPort(),
+                                    true));
+            one.connect(Arrays.copyOf(members, 4));
+            for (int i = 0; i < 4; i++) {
+                accepted.add(server.accept());
+                assertTrue(accepted.get(i).getInputStream().read() >= 0);
+            }
+
+            // when
+            one.connect(members);
+
+            // then the fifth waits until one of them is gone
+            server.setSoTimeout((int) SHORT_MILLIS);
+            assertThrows(SocketTimeoutException.class, server::accept);
+            one.connect(Arrays.copyOfRange(members, 1, 5));
+            server.setSoTimeout(0);
+            accepted.add(server.accept());
+        } finally {
+            for (Socket socket : accepted) {
+                socket.close();
+            }
+        }
+    }
 
     @Test
     void shouldDialAnewWhenAPeerDoesNotAnswer() throws IOException {
