@@ -26,6 +26,7 @@ import org.jpmxcfs.transport.raft.core.ReplicaRecovery;
 import org.jpmxcfs.transport.raft.core.RequestNumbers;
 import org.jpmxcfs.transport.raft.core.Source;
 import org.jpmxcfs.transport.raft.core.Step;
+import org.jpmxcfs.transport.raft.core.Submission;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.jpmxcfs.transport.seeds.Violation;
@@ -203,7 +204,7 @@ final class SimulatedNode
             long number = numbers.next();
             tokens.put(number, token);
             ClientRequest request = new ClientRequest(number, token, Author.UNKNOWN, mutation);
-            step(new Input.Submitted(List.of(request), deadlineNanos - simulation.now()));
+            step(new Input.Submitted(List.of(new Submission(request, deadlineNanos))));
         }
     }
 

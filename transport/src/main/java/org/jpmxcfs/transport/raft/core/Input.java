@@ -3,7 +3,6 @@ package org.jpmxcfs.transport.raft.core;
 import java.util.List;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.SnapshotMetadata;
-import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 public sealed interface Input {
@@ -16,13 +15,7 @@ public sealed interface Input {
     /** There is a new connection to a node: what was sent before may be lost. */
     record Connected(int node) implements Input {}
 
-    /**
-     * Callers on this node request mutations.
-     *
-     * @param requests their numbers are the next ones of {@link RequestNumbers}
-     * @param nanosMax time after which the callers get {@code TIMED_OUT}
-     */
-    record Submitted(List<ClientRequest> requests, long nanosMax) implements Input {}
+    record Submitted(List<Submission> submissions) implements Input {}
 
     /**
      * What earlier effects asked to be persisted is as durable as this node promises.

@@ -86,6 +86,7 @@ public final class Replica {
         }
         isElecting = termState.isPromising(step.nowNanos);
         reconfiguration.advance(step);
+        submissions.expire(nowNanos, step);
         submissions.send(isElecting, step);
         if (leader.isActive()) {
             leader.commit(step);
@@ -104,7 +105,7 @@ public final class Replica {
         } else if (input instanceof Input.Connected connected) {
             submissions.connected(connected.node());
         } else if (input instanceof Input.Submitted submitted) {
-            submissions.take(submitted, step);
+            submissions.take(submitted.submissions(), step);
         } else if (input instanceof Input.Persisted persisted) {
             log.persisted(persisted.ticket());
             follower.persisted(step);

@@ -26,6 +26,11 @@ final class Submissions {
      */
     static final int WINDOW = 224;
 
+    /**
+     * The pause between two repetitions doubles so often: a slow line must not carry mostly copies.
+     */
+    private static final int REPEAT_COUNT_MAX = 3;
+
     private static final class Pending {
         private final ClientRequest request;
         private final long deadlineNanos;
@@ -33,9 +38,9 @@ final class Submissions {
         private long sentNanos;
         private boolean isUnsent = true; // no leader can have it
 
-        Pending(ClientRequest request, long deadlineNanos) {
-            this.request = request;
-            this.deadlineNanos = deadlineNanos;
+        Pending(Submission submission) {
+            this.request = submission.request();
+            this.deadlineNanos = submission.deadlineNanos();
         }
     }
 
@@ -48,6 +53,7 @@ final class Submissions {
     private long sentCount;
     private long deliveredAs; // place of the newest one that was delivered
     private long deliveredNanos;
+    private int repeatCount; // since then
 
     Submissions(TermState termState, Leader leader, RaftSettings settings) {
         this.termState = termState;
@@ -60,13 +66,13 @@ final class Submissions {
     }
 
     /** Accepts requests of this node; without room they are refused at once. */
-    void take(Input.Submitted submitted, Step step) {
-        for (ClientRequest request : submitted.requests()) {
+    void take(List<Submission> submissions, Step step) {
+        for (Submission submission : submissions) {
+            long id = submission.request().id();
             if (pending.size() >= settings.requestCountMax()) {
-                step.refuse(request.id(), Refusal.TIMED_OUT);
+                step.refuse(id, Refusal.TIMED_OUT);
             } else {
-                pending.put(
-                        request.id(), new Pending(request, step.nowNanos + submitted.nanosMax()));
+                pending.put(id, new Pending(submission));
             }
         }
     }
@@ -92,6 +98,7 @@ final class Submissions {
             return 0;
         }
         deliveredAs = Math.max(deliveredAs, found.sentAs);
+        repeatCount = 0;
         deliveredNanos = nowNanos;
         return entry.requestId();
     }
@@ -104,12 +111,20 @@ final class Submissions {
     }
 
     /**
-     * Refuses overdue requests, and sends the leader those that it does not have.
+     * Refuses overdue requests, so that none is sent after its caller has given up.
+     *
+     * @param nowNanos the callers' clock, which counts a suspension of this process
+     */
+    void expire(long nowNanos, Step step) {
+        refuseAll(request -> nowNanos - request.deadlineNanos >= 0, Refusal.TIMED_OUT, step);
+    }
+
+    /**
+     * Sends the leader the requests that it does not have.
      *
      * @param isElecting whether a leader can be expected, if there is none
      */
     void send(boolean isElecting, Step step) {
-        refuseAll(request -> step.nowNanos - request.deadlineNanos >= 0, Refusal.TIMED_OUT, step);
         if (termState.leader() == 0) {
             if (!isElecting) {
                 // The election has failed: nothing was done for requests that no leader has seen.
@@ -177,8 +192,9 @@ final class Submissions {
     private void repeatOldest(List<ClientRequest> due, long nowNanos) {
         for (Pending oldest : pending.values()) {
             long silentNanos = Math.min(nowNanos - oldest.sentNanos, nowNanos - deliveredNanos);
-            if (silentNanos >= RaftSettings.RETRY_NANOS) {
+            if (silentNanos >= RaftSettings.RETRY_NANOS << repeatCount) {
                 oldest.sentNanos = nowNanos;
+                repeatCount = Math.min(repeatCount + 1, REPEAT_COUNT_MAX);
                 due.add(oldest.request);
             }
             return;

@@ -50,8 +50,7 @@ public final class TermState {
         boolean isOnlyVoter = members.isVoter(self) && members.voterCount() == 1;
         if (isOnlyVoter && !recoveryDoubt.isDoubtful()) {
             // Only the first election comes at once. A leader that this node hears later proves
-            // that
-            // its members are out of date, and needs time to send the new ones.
+            // that its members are out of date, and needs time to send the new ones.
             electionAtNanos = nowNanos;
         }
     }

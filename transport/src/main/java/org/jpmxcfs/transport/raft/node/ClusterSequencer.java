@@ -99,6 +99,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     // Completes when a request of this process is applied.
     private final CompletableFuture<Void> firstApplied = new CompletableFuture<>();
     private List<Member> wanted = List.of();
+    private List<Member> linked; // at the last call of links.connect(); null before
     private boolean isFinishScheduled; // is in the loop's queue
     private long publishedAtNanos;
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
@@ -231,6 +232,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
                         mutation,
                         by,
                         environment.clockMillis().getAsLong(),
+                        nanos() + config.submitNanos(),
                         watch.submits(mutation)));
     }
 
@@ -238,7 +240,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         if (calls.add(call) && !execute(() -> guard(this::takeCalls))) {
             call.answer(Outcome.refused(Refusal.IO_ERROR));
         }
-        return call.await(environment.nanoClock(), config.submitNanos() + GRACE_NANOS);
+        return call.await(environment.nanoClock(), GRACE_NANOS);
     }
 
     /**
@@ -375,7 +377,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     private void takeCalls() {
         if (replica != null && replica.isQuorate()) {
-            step(new Input.Submitted(calls.take(numbers), config.submitNanos()));
+            step(new Input.Submitted(calls.take(numbers)));
         } else {
             calls.refuseNew(refusal == null ? Refusal.NO_QUORUM : refusal);
         }
@@ -399,9 +401,11 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         Map<Integer, Member> all = new LinkedHashMap<>();
         replica.members().forEach(member -> all.put(member.id(), member));
         wanted.forEach(member -> all.put(member.id(), member));
-        if (!all.isEmpty()) {
-            all.remove(config.self());
-            links.connect(List.copyOf(all.values()));
+        List<Member> others = all.values().stream().filter(m -> m.id() != config.self()).toList();
+        // A needless call would end the link to a leader that this node does not know as a member.
+        if (!all.isEmpty() && !others.equals(linked)) {
+            linked = others;
+            links.connect(others);
         }
     }
 
@@ -488,7 +492,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         @Override
         public void takeSnapshot() {
             Replica asking = replica;
-            storage.takeSnapshot(taken -> runFor(asking, () -> snapshotTaken(taken)));
+            storage.takeSnapshot(taken -> guard(() -> snapshotTaken(asking, taken)));
         }
 
         @Override
@@ -507,8 +511,10 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         }
     }
 
-    private void snapshotTaken(SnapshotFiles.Taken taken) {
-        if (taken == null) {
+    private void snapshotTaken(Replica asking, SnapshotFiles.Taken taken) {
+        if (replica != asking) {
+            SnapshotFiles.discard(taken);
+        } else if (taken == null) {
             stepLater(new Input.SnapshotFailed(), RETRY_MILLIS);
         } else {
             storage.offer(taken);
@@ -703,11 +709,12 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     }
 
     private void resumeLater() {
-        loop.schedule(this::resume, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        ReplicaStorage failed = storage;
+        loop.schedule(() -> resume(failed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void resume() {
-        if (stopped) {
+    private void resume(ReplicaStorage failed) {
+        if (stopped || storage != failed) { // a restart makes its own replica
             return;
         }
         if (storage.isInstalling()) {

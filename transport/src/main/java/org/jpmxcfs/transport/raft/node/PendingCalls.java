@@ -15,6 +15,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.raft.core.RequestNumbers;
+import org.jpmxcfs.transport.raft.core.Submission;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 
 /**
@@ -28,6 +29,7 @@ final class PendingCalls {
         private final Mutation mutation;
         private final Author by;
         private final long timeMillis;
+        private final long deadlineNanos;
         private final LongConsumer numbered;
         private volatile Outcome outcome;
 
@@ -36,10 +38,16 @@ final class PendingCalls {
          *
          * @param numbered learns its number before another node does
          */
-        Call(Mutation mutation, Author by, long timeMillis, LongConsumer numbered) {
+        Call(
+                Mutation mutation,
+                Author by,
+                long timeMillis,
+                long deadlineNanos,
+                LongConsumer numbered) {
             this.mutation = mutation;
             this.by = by;
             this.timeMillis = timeMillis;
+            this.deadlineNanos = deadlineNanos;
             this.numbered = numbered;
         }
 
@@ -48,13 +56,16 @@ final class PendingCalls {
             LockSupport.unpark(thread);
         }
 
-        /** Waits for the answer, with a limit: the loop is to answer in time, but may be stuck. */
-        Outcome await(LongSupplier nanoClock, long nanosMax) {
-            long beganNanos = nanoClock.getAsLong();
+        /**
+         * Waits for the answer.
+         *
+         * @param graceNanos how long after its deadline: the loop is to answer, but may be stuck
+         */
+        Outcome await(LongSupplier nanoClock, long graceNanos) {
             boolean interrupted = false;
             Outcome found = outcome;
             while (found == null) {
-                long left = beganNanos + nanosMax - nanoClock.getAsLong();
+                long left = deadlineNanos + graceNanos - nanoClock.getAsLong();
                 if (left <= 0) {
                     found = Outcome.refused(Refusal.TIMED_OUT);
                     break;
@@ -86,16 +97,19 @@ final class PendingCalls {
     }
 
     /** Takes the new calls, and numbers them. */
-    List<ClientRequest> take(RequestNumbers numbers) {
+    List<Submission> take(RequestNumbers numbers) {
         isTakeDue.set(false);
-        List<ClientRequest> requests = new ArrayList<>();
+        List<Submission> submissions = new ArrayList<>();
         for (Call call = added.poll(); call != null; call = added.poll()) {
             long id = numbers.next();
             call.numbered.accept(id);
             taken.put(id, call);
-            requests.add(new ClientRequest(id, call.timeMillis, call.by, call.mutation));
+            submissions.add(
+                    new Submission(
+                            new ClientRequest(id, call.timeMillis, call.by, call.mutation),
+                            call.deadlineNanos));
         }
-        return requests;
+        return submissions;
     }
 
     /** Answers a call, once. */

@@ -50,20 +50,20 @@ final class SnapshotFiles {
             FileChannel content = FileChannel.open(fresh, StandardOpenOption.READ);
             return new Taken(content, index, content.size(), digest);
         } finally {
-            delete(fresh); // it stays readable while it is open, and no old copy of the tree
-            // remains
+            // It stays readable while it is open, and no old copy of the tree remains.
+            delete(fresh);
         }
     }
 
     void offer(Taken taken) {
-        withdraw();
+        discard(offered);
         offered = taken;
     }
 
-    private void withdraw() {
-        if (offered != null) {
-            close(offered.content());
-            offered = null;
+    /** Frees the space of a snapshot; null for none. */
+    static void discard(Taken taken) {
+        if (taken != null) {
+            close(taken.content());
         }
     }
 
@@ -149,8 +149,9 @@ final class SnapshotFiles {
     /** Forgets both, and what an earlier process may have left. */
     void clear() {
         discardIncoming();
-        withdraw();
+        offer(null);
         delete(fresh);
+        delete(fresh.resolveSibling("offered.snapshot")); // of earlier versions
     }
 
     private static byte[] digest(Path file) throws IOException {

@@ -146,8 +146,10 @@ class CommitNoticeTest {
 
     private Input submitted(long id) {
         return new Input.Submitted(
-                List.of(new ClientRequest(id, 0, Author.UNKNOWN, CHANGE)),
-                RaftSettings.RETRY_NANOS);
+                List.of(
+                        new Submission(
+                                new ClientRequest(id, 0, Author.UNKNOWN, CHANGE),
+                                now + RaftSettings.RETRY_NANOS)));
     }
 
     private static Input from(int node, Message message) {

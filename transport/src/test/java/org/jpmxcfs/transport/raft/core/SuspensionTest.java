@@ -5,11 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.Test;
 
 /** A replica whose process was suspended while other nodes sent messages. */
 class SuspensionTest {
+    private static final Input HEARTBEAT =
+            new Input.Received(2, new Message.Heartbeat(1, 0, 0, CommitNoticeTest.INCARNATION));
+
     private final RaftSettings settings = RaftSettings.defaults();
     private final Replica replica = CommitNoticeTest.replica(settings);
     private long now;
@@ -17,7 +24,7 @@ class SuspensionTest {
     @Test
     void shouldReadWhatWasSaidBeforeItMissesTheLeader() {
         // given a follower whose start the leader knows
-        step(new Input.Received(2, new Message.Heartbeat(1, 0, 0, CommitNoticeTest.INCARNATION)));
+        step(HEARTBEAT);
         assertTrue(replica.isQuorate());
 
         // when it comes late to its next turn
@@ -64,6 +71,56 @@ class SuspensionTest {
 
         // then the answers that wait for it are heard first
         assertEquals(Role.LEADER, replica.termState().role());
+    }
+
+    @Test
+    void shouldNotSendARequestWhoseCallerHasGivenUp() {
+        // given a request that waits for an answer
+        step(HEARTBEAT);
+        assertEquals(1, forwarded(submitted(now + 4 * RaftSettings.RETRY_NANOS)));
+
+        // when the process goes on after the deadline, with a new connection
+        now += 100 * RaftSettings.RETRY_NANOS;
+
+        // then
+        assertEquals(0, forwarded(new Input.Connected(2)));
+        assertEquals(0, replica.requestCount());
+    }
+
+    @Test
+    void shouldNotSendARequestThatItTakesAfterItsDeadline() {
+        step(HEARTBEAT);
+
+        assertEquals(0, forwarded(submitted(now - 1)));
+    }
+
+    @Test
+    void shouldRepeatARequestLessAndLessOften() {
+        // given
+        step(HEARTBEAT);
+        step(submitted(now + 100 * RaftSettings.RETRY_NANOS));
+
+        // when the leader is heard, and does not order it
+        long repeated = 0;
+        while (now < 8 * RaftSettings.RETRY_NANOS) {
+            now += RaftSettings.RETRY_NANOS / 5;
+            repeated += forwarded(HEARTBEAT);
+        }
+
+        // then it is sent after 1, 3 and 7 times the first pause
+        assertEquals(3, repeated);
+    }
+
+    private static Input submitted(long deadlineNanos) {
+        Mutation change = new Mutation.Create(Location.of("file"));
+        ClientRequest request = new ClientRequest(7, 0, Author.UNKNOWN, change);
+        return new Input.Submitted(List.of(new Submission(request, deadlineNanos)));
+    }
+
+    private long forwarded(Input input) {
+        return step(input).send.stream()
+                .filter(sent -> sent.message() instanceof Message.Forward)
+                .count();
     }
 
     private Step step(Input input) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.transport.Durability;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +143,52 @@ class ClusterFaultsTest {
             cluster.awaitAgreement(List.of("a", "e"));
             assertEquals("", full.status().trouble());
             assertEquals(List.of(false, true), quorums);
+        }
+    }
+
+    @Test
+    void shouldMakeNoSecondReplicaAfterARestartWithAFullDisk() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 1)) {
+            // given
+            TestNode full = cluster.leader();
+            full.journal().trouble(JournalException.Reason.FULL);
+            full.submit("a");
+            await("quorum is lost", () -> !full.sequencer().isQuorate());
+
+            // when
+            full.sequencer().halt();
+            full.journal().trouble(null);
+            full.sequencer().restart();
+            await("quorum", () -> full.status().quorate());
+            long term = full.status().term();
+            Thread.sleep(1500); // longer than the pause before a full disk is tried again
+
+            // then
+            assertEquals(term, full.status().term());
+        }
+    }
+
+    /** That would end the links to nodes that have replaced all members that a node knows. */
+    @Test
+    void shouldNotConnectAnewWhenTheLeaderChanges() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 3)) {
+            cluster.leader().kill();
+
+            assertTrue(cluster.leader().isUp());
+
+            assertEquals(3, cluster.network().connectCount.get());
+        }
+    }
+
+    @Test
+    void shouldDeleteTheSnapshotThatAnEarlierVersionOffered() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 1, Durability.BATCH)) {
+            TestNode node = cluster.nodes().get(0);
+            Path left = Files.createFile(node.directory().resolve("offered.snapshot"));
+
+            node.start();
+
+            assertTrue(Files.notExists(left));
         }
     }
 

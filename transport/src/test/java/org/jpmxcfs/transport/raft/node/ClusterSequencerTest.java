@@ -238,7 +238,12 @@ class ClusterSequencerTest {
                         new NodeEnvironment(
                                 System::nanoTime, System::currentTimeMillis, new SecureRandom()));
         PendingCalls.Call call =
-                new PendingCalls.Call(TestCluster.create("a"), Author.UNKNOWN, 0, id -> {});
+                new PendingCalls.Call(
+                        TestCluster.create("a"),
+                        Author.UNKNOWN,
+                        0,
+                        System.nanoTime() + TimeUnit.MINUTES.toNanos(10),
+                        id -> {});
 
         // when
         Outcome outcome = sequencer.submit(call);

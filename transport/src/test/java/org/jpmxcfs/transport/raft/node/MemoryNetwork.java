@@ -8,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.wire.Message;
 
@@ -19,6 +20,7 @@ final class MemoryNetwork {
     private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet();
     private final PacedClock clock =
             new PacedClock(() -> stations.values().stream().map(Station::loop).toList());
+    final AtomicInteger connectCount = new AtomicInteger();
     private volatile int lossPercent;
     private volatile int delayMillis;
 
@@ -78,6 +80,7 @@ final class MemoryNetwork {
 
         @Override
         public void connect(List<Member> members) {
+            connectCount.incrementAndGet();
             others = Set.copyOf(members.stream().map(Member::id).toList());
         }
 
