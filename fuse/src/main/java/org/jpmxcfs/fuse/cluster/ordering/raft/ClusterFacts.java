@@ -40,7 +40,7 @@ record ClusterFacts(
         MemberReport own,
         String configTrouble,
         String fencingRisk) {
-    private static final String REMOVED =
+    static final String REMOVED =
             "this node was removed from the cluster; stop it and make it a node of its own with"
                     + " 'jpmxcfs cluster leave --to-local'";
 

@@ -55,6 +55,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 import org.jpmxcfs.transport.netty.LinkSettings;
 import org.jpmxcfs.transport.netty.LoopThread;
 import org.jpmxcfs.transport.netty.NettyLinks;
+import org.jpmxcfs.transport.raft.node.Alarm;
 import org.jpmxcfs.transport.raft.node.ClusterConfig;
 import org.jpmxcfs.transport.raft.node.ClusterListener;
 import org.jpmxcfs.transport.raft.node.ClusterSequencer;
@@ -82,7 +83,7 @@ public final class ClusterMember extends ClusterOrdering {
     private static final String DIGEST_KEY = "d";
     private static final char STATUS = 's';
 
-    private static final long EXCHANGE_MILLIS = 1_000;
+    private static final long EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10); // without news
     private static final long ADDRESS_MILLIS = 5_000; // normally there is quorum by then
     private static final long REJOIN_MILLIS = 5_000; // after a failure
@@ -105,6 +106,7 @@ public final class ClusterMember extends ClusterOrdering {
     private final ExecutorService enrolment =
             DaemonThreads.pool("enrolment", ENROLMENT_THREADS, ENROLMENT_QUEUE);
 
+    private final Alarm nextExchange = new Alarm(loop.executor(), this::exchange);
     private final MemberReports reports = new MemberReports();
     private final MemberConfig config;
     private final Divergence divergence;
@@ -143,6 +145,7 @@ public final class ClusterMember extends ClusterOrdering {
         int nodeId = identity.link().nodeId();
         this.config =
                 new MemberConfig(
+                        nodeId,
                         materializer::tree,
                         this::runOnWatchThread,
                         new HostConfig(hostConfig),
@@ -186,8 +189,7 @@ public final class ClusterMember extends ClusterOrdering {
         materializer.tree().listeners().add(config);
         runOnWatchThread(config::follow);
         runLater(this::warnOfAddress, ADDRESS_MILLIS);
-        loop.executor()
-                .scheduleWithFixedDelay(this::exchange, 0, EXCHANGE_MILLIS, TimeUnit.MILLISECONDS);
+        loop.executor().execute(this::exchange);
     }
 
     private void follow(List<Member> members) {
@@ -455,7 +457,7 @@ public final class ClusterMember extends ClusterOrdering {
         @Override
         public void published(int from, String key, byte[] value) {
             switch (key) {
-                case REPORT_KEY -> reports.receive(from, value);
+                case REPORT_KEY -> reports.receive(from, nameFor(from), value);
                 case CHECKSUMS_KEY -> divergence.onReceived(from, value);
                 case DIGEST_KEY -> verification.received(from, value);
                 default -> {
@@ -487,6 +489,7 @@ public final class ClusterMember extends ClusterOrdering {
             sequencer.changed(member, isUp);
             if (isUp) {
                 promptReports = MemberReports.CLOCKS_COMPARED; // it may know nothing of this one
+                nextExchange.set(0, System.nanoTime());
             }
             LOG.info("node {} is {}", nameFor(member), isUp ? "online" : "offline");
         }
@@ -516,7 +519,9 @@ public final class ClusterMember extends ClusterOrdering {
         }
     }
 
-    /** Sends other members what is new, and compares the states. Once a second. */
+    /**
+     * Sends other members what is new, and compares the states: each second while one is linked.
+     */
     private void exchange() {
         try {
             if (config.isReportDue()) {
@@ -535,6 +540,13 @@ public final class ClusterMember extends ClusterOrdering {
         } catch (RuntimeException e) {
             LOG.error("the states of the nodes could not be compared; it is tried again", e);
         }
+        if (linkedCount() > 0) {
+            nextExchange.set(EXCHANGE_NANOS, System.nanoTime());
+        }
+    }
+
+    private long linkedCount() {
+        return linkStatus().values().stream().filter(LinkStatus::isUp).count();
     }
 
     /** Whether this node has to say something else than at last, or has been silent for long. */
@@ -629,8 +641,7 @@ public final class ClusterMember extends ClusterOrdering {
 
         @Override
         public boolean isMajorityElsewhere() {
-            long linked = linkStatus().values().stream().filter(LinkStatus::isUp).count();
-            return 2 * linked > sequencer.status().members().size();
+            return 2 * linkedCount() > sequencer.status().members().size();
         }
     }
 

@@ -4,40 +4,64 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.status.MemberReport;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The newest report of each other member. Safe to use from any thread. */
 final class MemberReports {
     /** Reports after which the clock of a member is known. */
     static final int CLOCKS_COMPARED = 10;
 
+    private static final Logger LOG = LoggerFactory.getLogger(MemberReports.class);
+
+    private final Set<Integer> clocksApart = ConcurrentHashMap.newKeySet(); // were logged
     private final Map<Integer, MemberReport> byNode = new ConcurrentHashMap<>();
     private final Map<Integer, List<Long>> aheadMillis = new ConcurrentHashMap<>(); // newest first
 
     /** Takes the report that a member has published; malformed values are ignored. */
-    void receive(int from, byte[] value) {
+    void receive(int from, String name, byte[] value) {
         try {
             MemberReport report = StatusJson.read(value, MemberReport.class);
-            byNode.put(from, report);
+            String own = ProgramVersion.current();
+            boolean isFirst = byNode.put(from, report) == null;
+            if (isFirst && report.version() != null && !report.version().equals(own)) {
+                LOG.info("version of node {}: {}; of this node: {}", name, report.version(), own);
+            }
             if (report.timeMillis() != null) {
-                compareClocks(from, report.timeMillis() - System.currentTimeMillis());
+                compareClocks(from, name, report.timeMillis() - System.currentTimeMillis());
             }
         } catch (IOException noReport) {
             // The previous report remains the newest known.
         }
     }
 
-    private void compareClocks(int from, long ahead) {
-        aheadMillis.merge(
-                from,
-                List.of(ahead),
-                (known, newest) ->
-                        Stream.concat(newest.stream(), known.stream())
-                                .limit(CLOCKS_COMPARED)
-                                .toList());
+    private void compareClocks(int from, String name, long ahead) {
+        List<Long> compared =
+                aheadMillis.merge(
+                        from,
+                        List.of(ahead),
+                        (known, newest) ->
+                                Stream.concat(newest.stream(), known.stream())
+                                        .limit(CLOCKS_COMPARED)
+                                        .toList());
+        if (compared.size() < CLOCKS_COMPARED) {
+            return; // all of them may have been slow
+        }
+        Optional<String> trouble = OrderStatus.Member.clockTrouble(name, clockAheadMillis(from));
+        if (trouble.isEmpty()) {
+            clocksApart.remove(from);
+        } else if (clocksApart.add(from)) {
+            LOG.warn(
+                    "{}: times of files and the end of locks go by clocks; set those of all members by one source, such as NTP",
+                    trouble.get());
+        }
     }
 
     /**

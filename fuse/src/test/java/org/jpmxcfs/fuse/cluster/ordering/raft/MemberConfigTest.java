@@ -47,6 +47,7 @@ class MemberConfigTest {
 
     private MemberConfig start() {
         return new MemberConfig(
+                1,
                 node::tree,
                 Runnable::run,
                 new HostConfig(hostFile),
