@@ -30,12 +30,10 @@ public final class RrdArchive implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RrdArchive.class);
     private static final int QUEUE_CAPACITY = 16 << 10;
     private static final long CLOSE_MILLIS = 3_000;
+    private static final long LOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final String DIRECTORY_MODE = "rwxr-x---";
 
-    /**
-     * The functions of librrd that write files, see librrd(3), and pass samples to rrdcached. Used
-     * by one thread. 0 is success.
-     */
+    /** The functions of librrd that write files, see librrd(3). 0 is success. */
     public interface LibRrd {
         String SONAME = "librrd.so.8";
 
@@ -50,25 +48,18 @@ public final class RrdArchive implements AutoCloseable {
         /** Adds samples. A template of null stands for all data sources in order. */
         int rrd_update_r(String file, String template, int sampleCount, @In String[] samples);
 
-        /** Connects to rrdcached; a connection to the same address is kept. */
-        int rrdc_connect(String address);
-
-        /** Whether there is a connection; 0 for none. */
-        int rrdc_is_connected(String address);
-
-        int rrdc_update(String file, int sampleCount, @In String[] samples);
-
         String rrd_get_error();
 
         void rrd_clear_error();
     }
 
     private final Path directory;
-    private final String daemon;
+    private final RrdcachedClient daemon;
     private final Clock clock;
     private final ExecutorService thread = DaemonThreads.pool("rrd", 1, QUEUE_CAPACITY);
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
-    private LibRrd library; // by the archive's thread; null before the first sample
+    private LibRrd library; // by the archive's thread; null until it is needed
+    private long loadAtNanos = System.nanoTime(); // by the archive's thread
 
     /**
      * Opens an archive.
@@ -76,8 +67,8 @@ public final class RrdArchive implements AutoCloseable {
      * @param daemon socket of rrdcached, which need not run
      */
     public RrdArchive(Path directory, Path daemon, Clock clock) {
-        this.directory = directory;
-        this.daemon = daemon.toString();
+        this.directory = directory.toAbsolutePath();
+        this.daemon = new RrdcachedClient(daemon);
         this.clock = clock;
     }
 
@@ -99,7 +90,9 @@ public final class RrdArchive implements AutoCloseable {
     public void close() {
         thread.shutdown();
         try {
-            thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+            if (thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
+                daemon.close();
+            }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
         }
@@ -115,18 +108,10 @@ public final class RrdArchive implements AutoCloseable {
         }
         Path file = key.get().file(directory);
         try {
-            if (library == null) {
-                library = Native.load(LibRrd.class, LibRrd.SONAME);
-            }
             if (!Files.exists(file)) {
                 create(file, key.get().schema());
             }
-            update(file.toString(), values.get());
-        } catch (LinkageError missing) {
-            warnings.warn(
-                    "off",
-                    "RRD is off, samples are not archived: no library librrd.so.8; install librrd8"
-                            + " (librrd8t64 from Debian 13 on)");
+            update(file, values.get());
         } catch (IOException | RuntimeException broken) {
             // A sample that fails must not end this thread.
             warnings.warn("failed", "RRD: " + file + " not updated: " + broken.getMessage());
@@ -140,26 +125,41 @@ public final class RrdArchive implements AutoCloseable {
                         PosixFilePermissions.fromString(DIRECTORY_MODE)));
         long midnight = LocalDate.now(clock).atStartOfDay(clock.getZone()).toEpochSecond();
         String[] definition = schema.definition().toArray(String[]::new);
-        check(
-                library.rrd_create_r(
-                        file.toString(),
-                        RrdSchema.STEP_SECONDS,
-                        midnight,
-                        definition.length,
-                        definition));
+        long step = RrdSchema.STEP_SECONDS;
+        String command =
+                "CREATE %s -b %s -s %s -O %s"
+                        .formatted(file, midnight, step, String.join(" ", definition));
+        // rrdcached may be too old to create files, or not allowed to, where librrd can.
+        if (daemon.ask(command).filter(answer -> !answer.startsWith("-")).isEmpty()
+                && !Files.exists(file)
+                && hasLibrary()) {
+            check(
+                    library.rrd_create_r(
+                            file.toString(), step, midnight, definition.length, definition));
+        }
     }
 
-    private void update(String file, String values) throws IOException {
-        String[] samples = {values};
-        if (library.rrdc_connect(daemon) == 0) {
-            int result = library.rrdc_update(file, 1, samples);
-            if (library.rrdc_is_connected(daemon) != 0) {
-                check(result); // what rrdcached refuses must not overtake the samples that it holds
-                return;
+    private void update(Path file, String values) throws IOException {
+        Optional<String> answer = daemon.ask("UPDATE " + file + " " + values);
+        if (answer.isEmpty() && hasLibrary()) {
+            check(library.rrd_update_r(file.toString(), null, 1, new String[] {values}));
+        } else if (answer.isPresent() && answer.get().startsWith("-")) {
+            throw new IOException(answer.get()); // it must not overtake the samples held there
+        }
+    }
+
+    private boolean hasLibrary() {
+        if (library == null && System.nanoTime() - loadAtNanos >= 0) {
+            try {
+                library = Native.load(LibRrd.class, LibRrd.SONAME);
+            } catch (LinkageError missing) {
+                loadAtNanos = System.nanoTime() + LOAD_PAUSE_NANOS;
+                warnings.warn(
+                        "off",
+                        "RRD is off, samples are not archived: rrdcached does not answer and there is no librrd; install rrdcached");
             }
         }
-        library.rrd_clear_error();
-        check(library.rrd_update_r(file, null, 1, samples));
+        return library != null;
     }
 
     private void check(int result) throws IOException {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -82,6 +85,18 @@ class RrdArchiveTest {
         } finally {
             stop(daemon);
         }
+    }
+
+    @Test
+    void shouldWriteFilesItselfWhenRrdcachedIsSilent() throws Exception {
+        // given: it has the connection and does not answer
+        try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            silent.bind(UnixDomainSocketAddress.of(directory.resolve("s")));
+            // when
+            writeSamples();
+        }
+        // then
+        assertReadable();
     }
 
     /** 2026-03-29 is 23 hours long in Berlin, so midnight is not the clock's time rounded down. */
