@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -98,6 +99,7 @@ public final class QbServer implements AutoCloseable {
     }
 
     private void begin() throws IOException {
+        StaleRings.remove(Path.of("/dev/shm"), config.name());
         thread.start();
         try {
             started.get(START_SECONDS, TimeUnit.SECONDS);
