@@ -5,60 +5,79 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.ipc.ClusterView.Guests;
 
 /**
- * Reads properties of guest configurations, as JSON: {@code {"100":{"lock":"backup"}}}. Only
- * configurations that have changed are read again. One thread at a time.
+ * Reads properties of guest configurations, as JSON: {@code {"100":{"lock":"backup"}}}. The values
+ * of all guests are kept for the names that were requested, and only configurations that have
+ * changed are read again. One thread at a time.
  */
 public final class GuestProperties {
     private static final JsonFactory JSON = new JsonFactory();
 
+    /** Tools ask for one or two. Beyond this limit the earlier ones are forgotten. */
+    private static final int NAMES_MAX = 16;
+
     private final ClusterView view;
+    private final Set<String> keptNames = new HashSet<>();
     private Map<Long, Known> guests = Map.of(); // as of the last request for all
 
     /** The properties of a guest in one state of its configuration. */
     private record Known(long state, Map<String, String> properties) {}
+
+    /** The lines {@code name: value} of a configuration, each between two line feeds. */
+    public record PropertyLines(String text) {
+        /** The value, or null. The last line counts, as for the tools that read the file. */
+        public String get(String name) {
+            String start = "\n" + name + ":";
+            for (int at = text.lastIndexOf(start); at >= 0; at = text.lastIndexOf(start, at - 1)) {
+                int from = at + start.length();
+                String value = text.substring(from, text.indexOf('\n', from)).strip();
+                if (!value.isEmpty()) {
+                    return Names.toText(value);
+                }
+            }
+            return null;
+        }
+    }
 
     GuestProperties(ClusterView view) {
         this.view = view;
     }
 
     /**
-     * Reads the lines {@code name: value} of the current configuration, which ends before the first
-     * line that starts with {@code [}; what follows are snapshots and pending changes. If a name is
-     * there twice, the last line counts, as for the tools that read the file themselves.
+     * Reads the current configuration, which ends before the first line that starts with {@code [};
+     * what follows are snapshots and pending changes.
      */
-    public static Map<String, String> read(byte[] config) {
-        Map<String, String> properties = new HashMap<>();
-        for (String line : Names.ofBytes(config).split("\n")) {
-            if (line.startsWith("[")) {
-                break;
-            }
-            int colon = line.indexOf(':');
-            String value = line.substring(colon + 1).strip();
-            if (colon >= 0 && !value.isEmpty()) {
-                // Many guests have the same values.
-                properties.put(line.substring(0, colon).intern(), Names.toText(value).intern());
-            }
-        }
-        return Map.copyOf(properties);
+    public static PropertyLines read(byte[] config) {
+        String text = "\n" + Names.ofBytes(config) + "\n[";
+        return new PropertyLines(text.substring(0, text.indexOf("\n[") + 1));
     }
 
     /** The properties of one guest. */
     Optional<byte[]> ofGuest(long guest, List<String> names) {
         return view.guestConfig(guest)
-                .map(config -> json(names, Map.of(guest, new Known(0, read(config)))));
+                .map(config -> json(names, Map.of(guest, known(0, config, names))));
     }
 
     /** The properties of all guests; one that has none of them is left out. */
     byte[] ofAll(List<String> names) {
+        if (!keptNames.containsAll(names)) {
+            if (keptNames.size() + names.size() > NAMES_MAX) {
+                keptNames.clear();
+            }
+            keptNames.addAll(names);
+            guests = Map.of();
+        }
         Guests now = view.guests();
         Map<Long, Known> next = new LinkedHashMap<>();
         for (int i = 0; i < now.ids().length; i++) {
@@ -73,8 +92,19 @@ public final class GuestProperties {
 
     // A guest may have been removed since the list was made.
     private Known read(long guest, long state) {
-        return new Known(
-                state, view.guestConfig(guest).map(GuestProperties::read).orElse(Map.of()));
+        return known(state, view.guestConfig(guest).orElse(new byte[0]), keptNames);
+    }
+
+    private static Known known(long state, byte[] config, Collection<String> names) {
+        PropertyLines lines = read(config);
+        Map<String, String> properties = new HashMap<>();
+        for (String name : names) {
+            String value = lines.get(name);
+            if (value != null) {
+                properties.put(name, value.intern()); // many guests have the same values
+            }
+        }
+        return new Known(state, Map.copyOf(properties));
     }
 
     private static byte[] json(List<String> names, Map<Long, Known> guests) {
@@ -84,11 +114,12 @@ public final class GuestProperties {
             json.writeStartObject();
             for (Map.Entry<Long, Known> guest : guests.entrySet()) {
                 Map<String, String> properties = guest.getValue().properties;
-                List<String> found = asked.stream().filter(properties::containsKey).toList();
-                if (!found.isEmpty()) {
+                if (hasAny(properties, asked)) {
                     json.writeObjectFieldStart(guest.getKey().toString());
-                    for (String name : found) {
-                        json.writeStringField(Names.toText(name), properties.get(name));
+                    for (String name : asked) {
+                        if (properties.containsKey(name)) {
+                            json.writeStringField(Names.toText(name), properties.get(name));
+                        }
                     }
                     json.writeEndObject();
                 }
@@ -99,5 +130,14 @@ public final class GuestProperties {
             throw new UncheckedIOException(impossible);
         }
         return bytes.toByteArray();
+    }
+
+    private static boolean hasAny(Map<String, String> properties, List<String> names) {
+        for (String name : names) {
+            if (properties.containsKey(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

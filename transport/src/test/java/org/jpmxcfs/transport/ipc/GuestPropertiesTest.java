@@ -109,8 +109,10 @@ class GuestPropertiesTest {
         assertEquals(Map.of("name", "b"), now.get("500"));
         assertEquals(Map.of("name", "c"), now.get("5000"));
         assertEquals(Map.of("name", "a1099"), now.get("1099"));
+        // when another property is asked for: it was not kept, and the first is not forgotten
         assertEquals(Map.of("500", Map.of("lock", "backup")), all("lock"));
-        assertEquals(1_002, read.get());
+        assertEquals(now, all("name"));
+        assertEquals(2_002, read.get());
     }
 
     @Test
