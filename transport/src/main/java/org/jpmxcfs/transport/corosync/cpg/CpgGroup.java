@@ -16,6 +16,7 @@ import org.jpmxcfs.transport.libc.Native;
  * any thread, {@link #join} not by the group's own.
  */
 public final class CpgGroup implements AutoCloseable {
+    private static final int CALLER_MILLIS_MAX = 20; // without an event
     private static final int NAME_BYTES_MAX = 128;
     private static final int ADDRESS_BYTES = 12;
     private static final int MEMBERS_MAX = 128; // CPG_MEMBERS_MAX
@@ -182,7 +183,7 @@ public final class CpgGroup implements AutoCloseable {
      * @param isDone whether the awaited event was handled; called by any thread
      */
     public void dispatchUntil(BooleanSupplier isDone) {
-        dispatcher.dispatchUntil(isDone);
+        dispatcher.dispatchUntil(isDone, CALLER_MILLIS_MAX);
     }
 
     public boolean isOpen() {

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * callback that fails ends the connection, because its effect is uncertain.
  *
  * <p>A caller, which is a thread that waits for an event, can handle events itself, one caller at a
- * time: that saves a wake-up. While a caller does so the connection's thread handles none, as it
- * could take the one that the caller waits for.
+ * time: that saves a wake-up. The connection's thread finishes the events that are there, wakes the
+ * caller as soon as the awaited one is among them, and then waits until the caller has left.
  */
 final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -24,7 +24,6 @@ final class Dispatcher {
 
     private static final long CALLER_STACK_BYTES_MIN = 1792 << 10; // Corosync's libraries use 1 MiB
     private static final long STOP_MILLIS = 5_000;
-    private static final int CALLER_MILLIS_MAX = 20;
     private static final int ONE_NONBLOCKING = 4;
 
     private final IntUnaryOperator dispatch;
@@ -34,8 +33,8 @@ final class Dispatcher {
     private final EpollSelector selector;
     private final Pointer event = EpollSelector.event(); // the thread's
     private final Pointer callersEvent = EpollSelector.event();
-    private final ReentrantLock callers =
-            new ReentrantLock(); // held by the one that handles events
+    private final ReentrantLock callers = new ReentrantLock(); // held by the present one
+    private volatile BooleanSupplier isCallerDone; // null without a caller
     private volatile Throwable failure; // thrown by a callback
     private volatile boolean isStopping;
 
@@ -98,18 +97,20 @@ final class Dispatcher {
     }
 
     /**
-     * Handles events on the calling thread until the awaited one is handled, or none arrives for 20
-     * ms. Returns at once if another caller does so already, or the thread's stack is too small.
+     * Handles events on the calling thread until the awaited one is handled, or none arrives for so
+     * long. Returns at once if another caller does so already, or the thread's stack is too small.
      *
      * @param isDone whether the awaited event was handled; called by any thread
      */
-    void dispatchUntil(BooleanSupplier isDone) {
+    void dispatchUntil(BooleanSupplier isDone, int millisMax) {
         if (!DaemonThreads.hasStack(CALLER_STACK_BYTES_MIN) || !callers.tryLock()) {
             return;
         }
         try {
-            while (!isDone.getAsBoolean() && !isEnding() && dispatchOne()) {}
+            isCallerDone = isDone;
+            while (!isDone.getAsBoolean() && !isEnding() && dispatchOne(millisMax)) {}
         } finally {
+            isCallerDone = null;
             callers.unlock();
             if (isEnding()) {
                 selector.wake(); // the connection's thread, whose wake-up the caller may have had
@@ -122,8 +123,8 @@ final class Dispatcher {
     }
 
     /** Handles one event on a caller's thread. Returns whether it may wait for a further one. */
-    private boolean dispatchOne() {
-        int which = selector.await(callersEvent, CALLER_MILLIS_MAX);
+    private boolean dispatchOne(int millisMax) {
+        int which = selector.await(callersEvent, millisMax);
         if (which == EpollSelector.WAKE_UP) {
             selector.clearWakeUps();
             return true;
@@ -144,7 +145,8 @@ final class Dispatcher {
             LOG.error("{}: failed, the connection is given up", thread.getName(), thrown);
             reason = thrown.toString();
         } finally {
-            callers.lock(); // for ever: the last one leaves soon, as no event comes
+            selector.wake(); // a caller, which then leaves
+            callers.lock(); // for ever
             finish.run();
             selector.close();
         }
@@ -169,7 +171,7 @@ final class Dispatcher {
                 selector.rearm(EpollSelector.CONNECTION);
             }
             if (callers.isLocked()) {
-                selector.wake(); // what the caller waits for may have been handled here
+                selector.wake(); // the caller may wait for a wake-up that came here
                 callers.lock();
                 callers.unlock();
             }
@@ -185,6 +187,10 @@ final class Dispatcher {
         int code;
         do {
             code = dispatch.applyAsInt(ONE_NONBLOCKING);
+            BooleanSupplier isDone = isCallerDone;
+            if (isDone != null && isDone.getAsBoolean()) {
+                selector.wake();
+            }
         } while (code == ResultCode.OK && !isEnding());
         return code;
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** The thread of a connection and its callers, with a pipe in Corosync's place. */
 @Timeout(1_200)
 class DispatcherTest {
+    private static final int FOR_EVER = -1; // so that an event which nobody is told of is seen
     private static final long SECONDS_MAX = 50;
     private static final long DEEP_BYTES = 4 << 20;
     private static final byte[] ONE = {1};
@@ -30,14 +31,16 @@ class DispatcherTest {
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final int[] pipe = new int[2];
+    private volatile boolean isUnannounced; // the next event
     private LibC libc;
     private Dispatcher dispatcher;
 
     // As libqb does it: a byte for each event.
     private int dispatch(int types) {
-        if (libc.read(pipe[0], new byte[1], 1) != 1) {
+        if (!isUnannounced && libc.read(pipe[0], new byte[1], 1) != 1) {
             return ResultCode.TRY_AGAIN;
         }
+        isUnannounced = false;
         dispatcher.guarded(events.remove());
         return ResultCode.OK;
     }
@@ -74,7 +77,7 @@ class DispatcherTest {
         Thread caller =
                 deep(() -> {
                             bring(() -> by.complete(Thread.currentThread()));
-                            dispatcher.dispatchUntil(by::isDone);
+                            dispatcher.dispatchUntil(by::isDone, FOR_EVER);
                             return Thread.currentThread();
                         })
                         .join();
@@ -89,7 +92,7 @@ class DispatcherTest {
         CompletableFuture<Thread> by = new CompletableFuture<>();
 
         bring(() -> by.complete(Thread.currentThread()));
-        dispatcher.dispatchUntil(() -> false); // returns at once
+        dispatcher.dispatchUntil(() -> false, FOR_EVER); // returns at once
 
         assertEquals("events", by.join().getName());
     }
@@ -109,6 +112,37 @@ class DispatcherTest {
         callers.forEach(caller -> assertEquals(rounds, caller.join()));
     }
 
+    @Test
+    void shouldWakeACallerWhileFurtherEventsAreHandled() {
+        // given: the connection's thread is busy, and the caller has found nothing to handle
+        CompletableFuture<Void> isBusy = new CompletableFuture<>();
+        CompletableFuture<Void> hasAsked = new CompletableFuture<>();
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        CompletableFuture<Void> hasLeft = new CompletableFuture<>();
+        bring(
+                () -> {
+                    isBusy.complete(null);
+                    hasAsked.join();
+                    answer.complete(null);
+                    // when: a further event, which no byte announces to the caller, takes long
+                    isUnannounced = true;
+                    events.add(hasLeft::join);
+                });
+        isBusy.join();
+
+        CompletableFuture<Boolean> caller =
+                deep(
+                        () -> {
+                            dispatcher.dispatchUntil(
+                                    () -> !hasAsked.complete(null) && answer.isDone(), FOR_EVER);
+                            return true;
+                        });
+
+        // then
+        caller.whenComplete((result, failure) -> hasLeft.complete(null));
+        assertTrue(caller.join());
+    }
+
     @RepeatedTest(200) // the one or the other is told of the end
     void shouldEndWhileACallerWaits() {
         // given
@@ -116,7 +150,8 @@ class DispatcherTest {
         CompletableFuture<Integer> caller =
                 deep(
                         () -> {
-                            dispatcher.dispatchUntil(() -> !isInside.complete(null) && false);
+                            dispatcher.dispatchUntil(
+                                    () -> !isInside.complete(null) && false, FOR_EVER);
                             return 1;
                         });
         isInside.join();
@@ -139,7 +174,7 @@ class DispatcherTest {
                             () -> {
                                 throw failure;
                             });
-                    dispatcher.dispatchUntil(lost::isDone);
+                    dispatcher.dispatchUntil(lost::isDone, FOR_EVER);
                     return 1;
                 })
                 .join();
@@ -154,7 +189,7 @@ class DispatcherTest {
         for (int i = 0; i < rounds; i++) {
             CompletableFuture<Integer> answer = new CompletableFuture<>();
             bring(() -> answer.complete(1));
-            dispatcher.dispatchUntil(answer::isDone);
+            dispatcher.dispatchUntil(answer::isDone, FOR_EVER);
             count += answer.join();
         }
         return count;
