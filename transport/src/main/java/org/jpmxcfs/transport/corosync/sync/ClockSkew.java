@@ -19,12 +19,15 @@ final class ClockSkew {
     /** When a message came, and how far its time was ahead of that, in seconds. */
     private record Message(int cameAt, int ahead) {}
 
-    void received(int node, int sentSeconds, int nowSeconds) {
+    /** A message has come. Returns whether it shows that a clock has begun to differ. */
+    boolean received(int node, int sentSeconds, int nowSeconds) {
+        boolean wasEqual = aheadSeconds(node) == 0;
         Deque<Message> messages = last.computeIfAbsent(node, first -> new ArrayDeque<>());
         messages.add(new Message(nowSeconds, sentSeconds - nowSeconds)); // also unsigned ones
         if (messages.size() > MESSAGES_COMPARED) {
             messages.remove();
         }
+        return wasEqual && aheadSeconds(node) != 0;
     }
 
     /** How far a node's clock is ahead of this one, negative if behind; 0 if that is little. */

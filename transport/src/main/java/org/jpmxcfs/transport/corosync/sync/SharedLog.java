@@ -17,6 +17,7 @@ final class SharedLog {
     private static final int KEPT_FREE_BYTES = 8 + WireLogLine.BYTES_MAX;
 
     private LogRing ring = new LogRing();
+    private List<WireLogLine> decoded; // of the ring; null after a change
     private Map<Long, WireLogLine> newest = new HashMap<>(); // of each node, by its digest
 
     /** Adds a line, unless it or a later one of its node is known. */
@@ -25,6 +26,7 @@ final class SharedLog {
             return false;
         }
         ring.add(line);
+        decoded = null;
         return true;
     }
 
@@ -44,13 +46,16 @@ final class SharedLog {
     }
 
     List<WireLogLine> newestFirst() {
-        return ring.newestFirst();
+        if (decoded == null) {
+            decoded = List.copyOf(ring.newestFirst());
+        }
+        return decoded;
     }
 
     /** Sorts the lines by time, as on all nodes, and returns the ring. */
     LogRing sort() {
         if (!ring.isEmpty()) {
-            ring = ringOf(sorted(List.of(ring)));
+            replace(sorted(List.of(ring)));
         }
         return ring;
     }
@@ -72,7 +77,7 @@ final class SharedLog {
             recordIfNewest(line);
             room -= LogRing.roomOf(line);
         }
-        ring = ringOf(kept);
+        replace(kept);
     }
 
     private static TreeSet<WireLogLine> sorted(List<LogRing> rings) {
@@ -81,10 +86,10 @@ final class SharedLog {
         return lines;
     }
 
-    private static LogRing ringOf(Collection<WireLogLine> lines) {
-        LogRing sorted = new LogRing();
-        lines.forEach(sorted::add);
-        return sorted;
+    private void replace(Collection<WireLogLine> lines) {
+        ring = new LogRing();
+        lines.forEach(ring::add);
+        decoded = null;
     }
 
     /** By time, node and number; each as the original compares it, by the sign of a difference. */

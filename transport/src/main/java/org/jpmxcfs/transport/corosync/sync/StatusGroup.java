@@ -60,6 +60,7 @@ public final class StatusGroup extends ReplicatedGroup<StatusEffects> {
         return clockSkew.aheadSeconds(nodeId);
     }
 
+    /** The lines, the newest first; the same list until they change. */
     public List<WireLogLine> log() {
         return log.newestFirst();
     }
@@ -130,7 +131,11 @@ public final class StatusGroup extends ReplicatedGroup<StatusEffects> {
         if (from.equals(self())) {
             return;
         }
-        clockSkew.received(from.nodeId(), message.seconds(), now().wireSeconds());
+        if (clockSkew.received(from.nodeId(), message.seconds(), now().wireSeconds())) {
+            warn(
+                    "the clock of node %s differs from this one by %+d s: set both by NTP"
+                            .formatted(from.nodeText(), clockAheadSeconds(from.nodeId())));
+        }
         try {
             if (message.subtype() == StatusValue.SUBTYPE) {
                 StatusValue set = StatusValue.decode(message.payload());

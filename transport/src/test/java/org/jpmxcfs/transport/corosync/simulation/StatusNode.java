@@ -141,7 +141,8 @@ final class StatusNode implements StatusEffects {
 
     @Override
     public void warned(String warning) {
-        throw new Violation("node " + host.id() + " warns: " + warning);
+        // Each step has a second of its own, so the clocks seem to differ.
+        Violation.unless(warning.startsWith("the clock"), "node %d warns: %s", host.id(), warning);
     }
 
     boolean isAtRest(int nodeCount) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jpmxcfs.transport.corosync.wire.Epoch;
 import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.jpmxcfs.transport.corosync.wire.LogRing;
@@ -21,44 +22,46 @@ class ClockSkewTest {
     private int seconds = 10_000;
 
     @Test
-    void shouldNoticeAClockThatIsAhead() {
+    void shouldWarnOnceOfAClockThatIsAhead() {
         join();
 
-        value(600);
-
+        assertEquals(1, value(600));
         assertEquals(600, ahead());
+        assertEquals(0, value(600));
     }
 
     @Test
-    void shouldNoticeAClockThatIsBehind() {
+    void shouldWarnOnceOfAClockThatIsBehind() {
         join();
         for (int i = 0; i < 9; i++) {
-            value(-600);
+            assertEquals(0, value(-600));
         }
         seconds += 10;
 
         assertEquals(0, ahead(), "late messages look the same");
-        value(-600);
+        assertEquals(1, value(-600));
         assertEquals(-600, ahead());
+        assertEquals(0, value(-600));
     }
 
     @Test
     void shouldNotTakeALateMessageForAClockThatIsBehind() {
         join();
+        int warnings = value(-60);
 
-        value(-60);
-
+        assertEquals(0, warnings);
         assertEquals(0, ahead());
     }
 
     @Test
     void shouldNotTakeTheMessagesOfASuspensionForAClockThatIsBehind() {
         join();
-
+        int warnings = 0;
         for (int i = 0; i < 20; i++) {
-            value(-60);
+            warnings += value(-60);
         }
 
+        assertEquals(0, warnings);
         assertEquals(0, ahead());
     }
 
@@ -66,12 +69,12 @@ class ClockSkewTest {
     void shouldForgetADifferenceThatHasBeenCorrected() {
         join();
         value(600);
-
         for (int i = 0; i < 10; i++) {
             value(0);
         }
 
         assertEquals(0, ahead());
+        assertEquals(1, value(600));
     }
 
     private void join() {
@@ -87,14 +90,16 @@ class ClockSkewTest {
         return group.clockAheadSeconds(1);
     }
 
-    private void value(int ahead) {
-        deliver(
+    /** Gives how many warnings a value of that node causes. */
+    private int value(int ahead) {
+        return deliver(
                 new StatusMessage.SetValue(
                         seconds + ahead, 1, new StatusValue("key", new byte[1])));
     }
 
-    private void deliver(StatusMessage message) {
-        step(g -> g.receive(OTHER, message.encode()));
+    private int deliver(StatusMessage message) {
+        Stream<Call> effects = step(g -> g.receive(OTHER, message.encode())).stream();
+        return (int) effects.filter(effect -> effect.is("warned")).count();
     }
 
     private List<Call> step(Consumer<? super StatusGroup> input) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.corosync.sync;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ class SharedLogTest {
 
         assertTrue(log.add(line("n1", 10, 1, "first")));
         assertFalse(log.add(line("n1", 10, 1, "first")));
+        assertSame(log.newestFirst(), log.newestFirst(), "decoded once for each change");
         assertTrue(log.add(line("n1", 10, 2, "second")));
         assertTrue(log.add(line("n2", 5, 1, "of another node")));
         assertFalse(log.add(line("n1", 9, 3, "of a clock that was set back")));

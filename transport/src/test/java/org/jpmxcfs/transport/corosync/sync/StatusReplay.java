@@ -192,6 +192,8 @@ final class StatusReplay implements StatusEffects {
 
     @Override
     public void warned(String warning) {
-        notes.add(warning);
+        if (!warning.startsWith("the clock")) { // a replay does not keep the recorded times
+            notes.add(warning);
+        }
     }
 }

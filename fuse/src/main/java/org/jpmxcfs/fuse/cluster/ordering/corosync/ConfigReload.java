@@ -105,6 +105,10 @@ final class ConfigReload extends ConfigFollower {
                         copy.file(),
                         comparison.treeVersion());
             }
+            if (comparison.isOutdated() && comparison.treeVersion() == comparison.hostVersion()) {
+                LOG.warn(
+                        "corosync.conf was changed without a higher config_version, so that nobody can tell which members run it: raise the number with each change");
+            }
             if (comparison.refusal().isEmpty()) {
                 nodeLoss = NodeLoss.of(content);
             }
@@ -159,8 +163,8 @@ final class ConfigReload extends ConfigFollower {
             if (!comparison.refusal().isEmpty()) {
                 fail(comparison.refusal());
             } else if (versions.get().isEmpty()) {
-                scheduler.accept(
-                        this::run, COPIED_MILLIS); // Corosync reads its copy when it starts
+                // Corosync reads its copy when it starts.
+                scheduler.accept(this::run, COPIED_MILLIS);
             } else if (reloadsLeft > 0 && (isUnread || !outdatedNodes().isEmpty())) {
                 isUnread = false;
                 if (reload()) {

@@ -184,6 +184,8 @@ final class FileGroupDriver extends GroupDriver<FileGroup> {
             }
         } catch (IOException e) {
             process(handleFailure(new UncheckedIOException(e)));
+        } catch (UncheckedIOException e) {
+            process(handleFailure(e));
         }
     }
 

@@ -27,6 +27,8 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
     private final StatusEffects effects = new Effects();
     private StatusReceiver received; // null before begin()
     private ConfiguredCluster cluster = ConfiguredCluster.UNKNOWN;
+    private List<WireLogLine> converted; // to lines, which readers ask for often
+    private List<LogLine> lines;
     volatile Set<Integer> online = Set.of(); // nodes whose daemons are in the group
 
     StatusGroupDriver(String nodeName, Runnable wake) {
@@ -46,7 +48,11 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
 
     /** The lines of all nodes, the newest first. Their index is 0: no journal has all of them. */
     synchronized List<LogLine> log() {
-        return group.log().stream().map(StatusGroupDriver::toLogLine).toList();
+        if (converted != group.log()) {
+            converted = group.log();
+            lines = converted.stream().map(StatusGroupDriver::toLogLine).toList();
+        }
+        return lines;
     }
 
     private static LogLine toLogLine(WireLogLine line) {
