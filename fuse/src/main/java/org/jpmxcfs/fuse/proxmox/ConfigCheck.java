@@ -148,14 +148,13 @@ public final class ConfigCheck {
                 for (Section part :
                         References.read(path, Optional.of(files.get(path))).sections()) {
                     for (Named named : References.names(path, part)) {
-                        String name = Printable.name(named.name());
                         if (!isKnown(named)) {
                             missing.add(named);
                             add(
                                     label + ", " + Printable.name(part.id()),
                                     "names %s %s, which does not exist",
                                     named.target().name().toLowerCase(Locale.ROOT),
-                                    name);
+                                    Printable.name(named.name()));
                         }
                     }
                 }

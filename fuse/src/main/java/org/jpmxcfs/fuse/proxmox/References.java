@@ -198,13 +198,20 @@ public final class References {
     /** What a section of a file names. */
     public static Set<Named> names(String path, Section section) {
         Set<Named> found = new LinkedHashSet<>();
-        change(
-                path,
-                section,
+        Change noting =
                 (target, name) -> {
                     found.add(new Named(target, name));
                     return Optional.of(name);
-                });
+                };
+        for (Reference row : in(path)) {
+            for (String line : section.lines()) {
+                Matcher place = row.place().matcher(line);
+                while (place.find()) {
+                    SectionFile.items(place.group("names"))
+                            .forEach(item -> inItem(row.target(), item, noting));
+                }
+            }
+        }
         return found;
     }
 

@@ -140,9 +140,10 @@ public final class SectionFile {
         SectionFile file = new SectionFile();
         int start = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
         file.preamble.add(text.substring(0, start));
-        int number = 0;
-        for (String line : text.substring(start).split("(?<=\n)")) {
-            number++;
+        for (int number = 1; start < text.length(); number++) {
+            int end = text.indexOf('\n', start);
+            String line = text.substring(start, end < 0 ? text.length() : end + 1);
+            start += line.length();
             if (isOfLines) {
                 file.sections.add(new Section("", "line " + number, List.of(line)));
             } else if (HEADER.matcher(line).matches()) {
