@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.node.Mounted;
@@ -266,15 +267,22 @@ public final class MountCommand extends PrintingCommand {
         if (detached) {
             // In the foreground, the log has shown them already.
             node.notices().forEach(notice -> err.println("jpmxcfs: " + notice));
-            if (!local
-                    && mountPoint.path().equals(NodeConfig.Mount.POINT_OF_SYSTEM)
-                    && ServiceUnit.isInPlaceOfPmxcfs()) {
-                err.println(
-                        "jpmxcfs: mounted without the options of the installed service; to use them: jpmxcfs umount && systemctl start jpmxcfs");
+            if (!local && mountPoint.path().equals(NodeConfig.Mount.POINT_OF_SYSTEM)) {
+                mentionService();
             }
             err.flush();
         }
         serve(node, config, stop, node::readOnlyReason);
+    }
+
+    private void mentionService() {
+        if (ServiceUnit.isInPlaceOfPmxcfs()) {
+            note(
+                    "mounted without the options of the installed service; to use them: jpmxcfs umount && systemctl start jpmxcfs");
+        } else if (new Systemctl(Path.of("/")).isRunning()) {
+            note(
+                    "this mount ends with the next boot; to mount at each one: jpmxcfs service install");
+        }
     }
 
     /** Serves until it is unmounted. The remark comes last, so that it delays no client. */
