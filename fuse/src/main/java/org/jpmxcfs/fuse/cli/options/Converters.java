@@ -6,12 +6,21 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Stack;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.backup.Part;
+import org.jpmxcfs.fuse.cluster.separation.Obstacle.Risk;
+import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.history.Moment;
+import org.jpmxcfs.fuse.mount.Binding;
+import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
+import org.jpmxcfs.transport.Durability;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.ITypeConverter;
@@ -39,8 +48,13 @@ public final class Converters {
 
     /** Lets a command line read the types that options have in common. */
     public static CommandLine register(CommandLine line) {
-        return line.setCaseInsensitiveEnumValuesAllowed(true)
-                .registerConverter(Moment.class, Converters::moment)
+        registerConstants(line, Binding.class);
+        registerConstants(line, ChmodPolicy.class);
+        registerConstants(line, Durability.class);
+        registerConstants(line, Engine.class);
+        registerConstants(line, Part.class);
+        registerConstants(line, Risk.class);
+        return line.registerConverter(Moment.class, Converters::moment)
                 .registerConverter(History.class, Converters::history)
                 .registerConverter(InetSocketAddress.class, Converters::listenAddress)
                 .registerConverter(
@@ -50,6 +64,23 @@ public final class Converters {
                                         word,
                                         Duration.ofDays(30),
                                         "1s to 30d, such as 30m, 1h or 7d"));
+    }
+
+    private static <E extends Enum<E>> void registerConstants(CommandLine line, Class<E> type) {
+        line.registerConverter(type, word -> constant(word, type.getEnumConstants()));
+    }
+
+    /** The constant of an enum with this name, in lower case and with hyphens. */
+    private static <E> E constant(String word, E[] constants) {
+        List<String> words =
+                Stream.of(constants)
+                        .map(one -> one.toString().toLowerCase(Locale.ROOT).replace('_', '-'))
+                        .toList();
+        if (!words.contains(word)) {
+            throw new TypeConversionException(
+                    "give one of '%s', not '%s'".formatted(String.join("', '", words), word));
+        }
+        return constants[words.indexOf(word)];
     }
 
     public static final class ToSyncWindow implements ITypeConverter<Duration> {
