@@ -28,7 +28,6 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.systemd.HostName;
-import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.log.DurableFiles;
@@ -174,7 +173,7 @@ final class NodeRestoreCommand extends PrintingCommand {
         Systemctl systemctl = new Systemctl(root);
         boolean isService =
                 plan.changesTree() && systemctl.isRunning() && data.equals(DataDirectory.OF_SYSTEM);
-        TreeServices services = new TreeServices(root, isService, ServiceUnit.NAME);
+        TreeServices services = new TreeServices(root, isService, "jpmxcfs");
         services.stop();
         services.stop(TreeServices.COROSYNC);
         try {
