@@ -30,7 +30,6 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BackgroundTask;
-import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -72,12 +71,13 @@ public final class ChangeReporter implements AutoCloseable {
             new BackgroundTask(
                     "syslog",
                     FAILURE_NANOS,
-                    this::follow,
+                    this::deliver,
                     (reason, cause) -> LOG.warn(FAILING + reason, cause));
     private ChangeMessage format;
     private String unsent; // the message that the server has not taken; null if there is none
     private long unsentIndex;
     private long beginIndex; // changes up to this entry were sent before the present run
+    private volatile String refusal = ""; // why the server takes no messages
 
     /**
      * Continues after the last change that was sent, or with new ones if none ever was. To be
@@ -109,7 +109,7 @@ public final class ChangeReporter implements AutoCloseable {
 
     public NodeStatus.Audit status() {
         String failure = task.trouble();
-        String trouble = failure.isEmpty() ? "" : FAILING + failure;
+        String trouble = failure.isEmpty() ? refusal : FAILING + failure;
         return new NodeStatus.Audit(socket, position.index, trouble);
     }
 
@@ -117,14 +117,40 @@ public final class ChangeReporter implements AutoCloseable {
         task.start();
     }
 
-    /** Reports changes until this is closed, or the server takes no more. */
-    private long follow() throws IOException {
-        if (unsent != null) { // first, so that no state is loaded while the server is away
-            send(unsent, unsentIndex);
+    private long deliver() throws IOException {
+        if (deliverUnsent()) { // first, so that no state is loaded while the server is away
+            follow();
         }
+        return 0;
+    }
+
+    /** Waits until the server takes the last message. Returns false if this is closed before. */
+    private boolean deliverUnsent() throws IOException {
+        if (unsent == null) {
+            return true;
+        }
+        refusal = socket + " takes no messages; changes are reported once it does";
+        LOG.warn(refusal);
+        while (!Libc.sendDatagram(socket, unsent)) {
+            if (task.isStopped()) {
+                return false;
+            }
+            task.rest(LOOK_NANOS);
+        }
+        LOG.info("{} takes messages again", socket);
+        unsent = null;
+        position.advance(unsentIndex);
+        return true;
+    }
+
+    /** Reports changes until this is closed, or the server takes no more. */
+    private void follow() throws IOException {
         format = new ChangeMessage(nodeName, ProcessHandle.current().pid(), isOfJournal());
         try (OpenPast past = OpenPast.following(data);
                 Replayer replayer = begin(past.timeline())) {
+            if (replayer == null) {
+                return;
+            }
             Predicate<String> files = ChangeFilter.configurationIn("");
             EditQueue queue = new EditQueue(new Selection(by -> true, files)::includes, false);
             boolean isLast = false;
@@ -134,7 +160,8 @@ public final class ChangeReporter implements AutoCloseable {
                 while (replayer.tree().appliedIndex() < last && !queue.isFull()) {
                     Entry entry = replayer.next();
                     if (entry == null) { // a snapshot is taking the place of the journal
-                        return LOOK_NANOS;
+                        task.rest(LOOK_NANOS);
+                        return;
                     }
                     PathChange change = replayer.change(entry);
                     if (change != null) {
@@ -142,24 +169,26 @@ public final class ChangeReporter implements AutoCloseable {
                     }
                 }
                 List<PathChange> changes = isLast ? queue.takeAll() : queue.take();
-                sendAll(changes, replayer.tree());
+                if (!sendAll(changes, replayer.tree())) {
+                    return;
+                }
                 if (queue.isEmpty()) {
                     position.advance(replayer.tree().appliedIndex());
                 }
+                refusal = "";
                 task.recovered();
                 if (!isLast) {
                     task.rest(Math.max(LOOK_NANOS, LOOK_NANOS * changes.size() / RATE_MAX));
                 }
             }
         }
-        return BackgroundTask.END;
     }
 
-    /** The state after the last change that was sent. */
+    /** The state after the last change that was sent; null if the server takes no messages. */
     private Replayer begin(Timeline timeline) throws IOException {
         long base = timeline.baseIndex();
-        if (position.index < base) {
-            send(format.gap(position.index + 1, base), base);
+        if (position.index < base && !send(format.gap(position.index + 1, base), base)) {
+            return null;
         }
         // An older state may have been put back.
         beginIndex = Math.min(position.index, timeline.lastIndex());
@@ -168,13 +197,15 @@ public final class ChangeReporter implements AutoCloseable {
         return timeline.at(from, ProgressListener.NONE);
     }
 
-    private void sendAll(List<PathChange> changes, Tree now) throws IOException {
+    private boolean sendAll(List<PathChange> changes, Tree now) throws IOException {
         NodeNames nodes = changes.isEmpty() ? null : NodeNames.of(now);
         for (PathChange change : changes) {
-            if (change.index() > beginIndex && isOwn(change, nodes)) {
-                send(format.of(change, nodes), change.index());
+            boolean isDue = change.index() > beginIndex && isOwn(change, nodes);
+            if (isDue && !send(format.of(change, nodes), change.index())) {
+                return false;
             }
         }
+        return true;
     }
 
     /** Whether no other node reports it. A transfer changes only the tree of this node. */
@@ -187,18 +218,21 @@ public final class ChangeReporter implements AutoCloseable {
                 || origin.equals(Integer.toUnsignedString(change.origin())); // its name is unknown
     }
 
-    /** Sends a message. A busy server gets a second. */
-    private void send(String message, long index) throws IOException {
-        for (int tries = 0; !Libc.sendDatagram(socket, message); tries++) {
-            if (tries == BUSY_TRIES || task.isStopped()) {
-                unsent = message;
-                unsentIndex = index;
-                throw new UserException(socket + " takes no messages");
+    /** Sends a message. A busy server gets a second; then the message is kept as unsent. */
+    private boolean send(String message, long index) throws IOException {
+        for (int tries = 0; tries < BUSY_TRIES; tries++) {
+            if (Libc.sendDatagram(socket, message)) {
+                position.advance(index);
+                return true;
+            }
+            if (task.isStopped()) {
+                return false;
             }
             task.rest(BUSY_NANOS);
         }
-        unsent = null;
-        position.advance(index);
+        unsent = message;
+        unsentIndex = index;
+        return false;
     }
 
     /** Whether systemd's journal reads the socket, also while it is away. */
