@@ -53,7 +53,7 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
 
         byte[] content(String name) {
             Attributes file = byName.get(name);
-            return file == null ? null : tree.content(file.inode()).toBytes();
+            return file == null ? null : tree.contentOnce(file.inode()).toBytes();
         }
     }
 

@@ -72,7 +72,7 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
         Attributes entry = tree.find(path);
         return entry == null || entry.isDirectory()
                 ? Optional.empty()
-                : Optional.of(tree.content(entry.inode()).toBytes());
+                : Optional.of(tree.contentOnce(entry.inode()).toBytes());
     }
 
     static void requireEmpty(Path root) throws IOException {
@@ -122,7 +122,7 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
             exportBelow(root, name, entry.inode(), leftOut);
             mode = Permissions.ofDirectory(name, true);
         } else {
-            byte[] content = tree().content(entry.inode()).toBytes();
+            byte[] content = tree().contentOnce(entry.inode()).toBytes();
             if (RemovedContent.isIn(content)) {
                 leftOut.add(name);
                 return;

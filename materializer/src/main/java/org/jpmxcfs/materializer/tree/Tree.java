@@ -190,6 +190,11 @@ public final class Tree {
         return content(inode, true);
     }
 
+    /** As {@link #content(long)}, but not cached: for a caller that reads many files once. */
+    public Content contentOnce(long inode) {
+        return content(inode, false);
+    }
+
     private Content content(long inode, boolean isCached) {
         while (true) {
             TreeNode node = nodes.get(inode);

@@ -170,6 +170,21 @@ class ContentCacheTest {
     }
 
     @Test
+    void shouldNotCacheAContentThatIsReadOnce() {
+        // given
+        apply(new Mutation.Create(Location.of("once")));
+        write("once", "text");
+        flush();
+
+        // when
+        byte[] once = tree.contentOnce(tree.find("once").inode()).toBytes();
+
+        // then
+        assertEquals("text", Names.ofBytes(once));
+        assertEquals(0, tree.cachedBytes());
+    }
+
+    @Test
     void shouldNotCacheTheConfigurationsOfGuestsThatAreSearched() {
         // given
         for (String directory : List.of("nodes", "nodes/n1", "nodes/n1/lxc")) {

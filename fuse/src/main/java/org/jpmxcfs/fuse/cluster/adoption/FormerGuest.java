@@ -34,7 +34,8 @@ public record FormerGuest(GuestPath formerPath, long id, GuestDefinition config)
                         "two guests would have id " + id + "; choose another one in --renumber");
             }
             unknown.remove(guest.id());
-            GuestDefinition config = GuestDefinition.of(former.content(guest.inode()).toBytes());
+            GuestDefinition config =
+                    GuestDefinition.of(former.contentOnce(guest.inode()).toBytes());
             guests.add(new FormerGuest(guest.path(), id, config));
         }
         if (!unknown.isEmpty()) {

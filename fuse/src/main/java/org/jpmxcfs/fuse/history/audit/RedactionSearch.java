@@ -347,7 +347,8 @@ public final class RedactionSearch {
         contents.put(file.inode(), content);
         content.files.add(new FileVersion(file.inode(), file.version()));
         String place = tree.pathOf(file.inode());
-        if (content.path != null || isHeldBy(place, text(tree.content(file.inode()).toBytes()))) {
+        if (content.path != null
+                || isHeldBy(place, text(tree.contentOnce(file.inode()).toBytes()))) {
             content.path = place;
         }
     }
