@@ -16,6 +16,7 @@ import org.jpmxcfs.log.util.BinarySearch;
 final class DirectoryRequests {
     private final TreeOperations operations;
     private final KernelCache cache;
+    private final NodeRequests nodes;
     private final Map<Long, OpenDirectory> directories = new ConcurrentHashMap<>(); // by handle
 
     /**
@@ -57,9 +58,10 @@ final class DirectoryRequests {
         }
     }
 
-    DirectoryRequests(TreeOperations operations, KernelCache cache) {
+    DirectoryRequests(TreeOperations operations, KernelCache cache, NodeRequests nodes) {
         this.operations = operations;
         this.cache = cache;
+        this.nodes = nodes;
     }
 
     int open(RequestContext context) {
@@ -84,11 +86,11 @@ final class DirectoryRequests {
     }
 
     /**
-     * Lists as many names as the kernel has space for. Only a mount that an earlier version began
-     * uses READDIRPLUS, where an empty entry makes the kernel look the name up when it needs it.
+     * Lists as many names as the kernel has space for. For READDIRPLUS, each name comes with its
+     * node and attributes.
      */
     int read(RequestContext context) {
-        boolean withEntries = context.request.opcode() == Opcode.READDIRPLUS;
+        boolean withStatus = context.request.opcode() == Opcode.READDIRPLUS;
         OpenDirectory directory = directory(context);
         if (directory == null) {
             return -Errnos.EBADF;
@@ -105,7 +107,9 @@ final class DirectoryRequests {
             boolean hasRoom = true;
             for (int i = directory.indexAt(offset); hasRoom && i < directory.entries.size(); i++) {
                 DirectoryEntry entry = directory.entries.get(i);
-                hasRoom = context.reply.putName(entry, directory.offsetAfter(i), withEntries);
+                hasRoom =
+                        (!withStatus || putStatus(context, directory, entry))
+                                && context.reply.putName(entry, directory.offsetAfter(i));
             }
             return 0;
         }
@@ -133,5 +137,22 @@ final class DirectoryRequests {
         directory.sort();
         // A directory that was removed while it was open is empty.
         return result == -Errnos.ENOENT ? 0 : result;
+    }
+
+    /** Adds the node and attributes of a name. Returns false if there is no space for the name. */
+    private boolean putStatus(
+            RequestContext context, OpenDirectory directory, DirectoryEntry entry) {
+        Reply reply = context.reply;
+        if (!reply.hasRoomForEntry(entry.name())) {
+            return false;
+        }
+        KnownNode node = entry.isDots() ? null : nodes.listed(context, directory.node.inode, entry);
+        if (node == null) {
+            reply.putNoEntry(0);
+        } else {
+            reply.putEntry(
+                    node.id, cache.nameSeconds(node), context.status, cache.statusSeconds(node));
+        }
+        return true;
     }
 }

@@ -73,7 +73,7 @@ public final class KernelMount implements Mount {
         this.cache = cache;
         nodes = new NodeRequests(operations, cache, notifier, changes);
         files = new FileRequests(operations, cache, nodes);
-        directories = new DirectoryRequests(operations, cache);
+        directories = new DirectoryRequests(operations, cache, nodes);
         operations.onWait(threads::passTurn);
     }
 

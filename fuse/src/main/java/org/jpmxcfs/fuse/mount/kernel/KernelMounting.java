@@ -64,7 +64,7 @@ public record KernelMounting(
         boolean isMade = MountPoints.makeIfMissing(mountPoint);
         try {
             OwnMount own = attach(device, mountPoint);
-            Negotiation agreed = negotiate(device, mountPoint);
+            Negotiation agreed = negotiate(device, mountPoint, kernel);
             if (!agreed.isEnough()) {
                 own.detach(false);
                 throw new UserException(
@@ -168,7 +168,8 @@ public record KernelMounting(
     }
 
     /** Answers the first request of the mount, in which the kernel offers its features. */
-    private Negotiation negotiate(FuseDevice device, Path mountPoint) throws UserException {
+    private Negotiation negotiate(FuseDevice device, Path mountPoint, KernelVersion kernel)
+            throws UserException {
         RequestContext context = new RequestContext(ownerGid);
         FuseRequest request = context.request;
         while (true) {
@@ -188,6 +189,10 @@ public record KernelMounting(
                 continue;
             }
             Negotiation agreed = Negotiation.with(request);
+            if (NameCaching.of(changes, kernel).isByEpoch()) {
+                // A new epoch does not invalidate names from a listing that is being read.
+                agreed = agreed.withoutStatusInListings();
+            }
             agreed.put(context.reply);
             device.send(context.out, context.reply.finish(request.unique()));
             return agreed;

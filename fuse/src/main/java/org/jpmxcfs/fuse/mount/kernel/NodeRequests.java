@@ -4,6 +4,7 @@ import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.kernel.protocol.FuseRequest;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Reply;
 import org.jpmxcfs.fuse.mount.ops.Caller;
+import org.jpmxcfs.fuse.mount.ops.DirectoryEntry;
 import org.jpmxcfs.fuse.mount.ops.Errnos;
 import org.jpmxcfs.fuse.mount.ops.FileModes;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
@@ -82,6 +83,21 @@ final class NodeRequests {
     /** The node of a name that is about to be reported to the kernel with the present status. */
     private KnownNode lookedUp(RequestContext context, Name name) {
         return cache.lookedUp(context.status.inode, name, context.status.isDirectory());
+    }
+
+    /**
+     * The node of a name in a listing, with its attributes in the context; null if the name leads
+     * to another node by now.
+     */
+    KnownNode listed(RequestContext context, long directory, DirectoryEntry entry) {
+        Name name = new Name(directory, entry.name());
+        KnownNode node = cache.lookedUp(entry.inode(), name, entry.mode() == FileModes.DIRECTORY);
+        int result = operations.status(at(name), context.status);
+        if (result == 0 && context.status.inode == entry.inode()) {
+            return node;
+        }
+        cache.known.forget(node.id, 1);
+        return null;
     }
 
     int forget(RequestContext context) {

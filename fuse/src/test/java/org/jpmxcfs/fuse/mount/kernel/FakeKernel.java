@@ -133,6 +133,15 @@ final class FakeKernel implements AutoCloseable {
         return firstNumber(request(Opcode.LOOKUP, directory, new long[0], name));
     }
 
+    /** Lists the root with attributes. Returns the id of the node of its first name, or 0. */
+    long firstListed() {
+        int entryBytes = 160; // with a name of up to 8 bytes; "." and ".." come first
+        long handle = firstNumber(request(Opcode.OPENDIR, TreeOperations.ROOT, new long[1]));
+        long[] range = {handle, 0, 3 * entryBytes, 0, 0};
+        return request(Opcode.READDIRPLUS, TreeOperations.ROOT, range)
+                .getLong(Reply.HEADER_BYTES + 2 * entryBytes);
+    }
+
     /** Forgets lookups of a node. */
     void forget(long node, long count) {
         send(Opcode.FORGET, node, new long[] {count});

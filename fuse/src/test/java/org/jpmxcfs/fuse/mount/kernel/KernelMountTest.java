@@ -68,6 +68,20 @@ class KernelMountTest {
         }
     }
 
+    /** This spares {@code ls -l} a request for each name. */
+    @Test
+    void shouldListNodesWithTheirNamesAndInvalidateThem() throws IOException {
+        try (FakeKernel kernel = kernel(ChangeScope.OWN)) {
+            // when
+            long listed = kernel.firstListed();
+            write(kernel, "other");
+
+            // then
+            assertEquals(Set.of(listed), kernel.invalidated());
+            assertEquals(kernel.lookUp("old"), listed);
+        }
+    }
+
     @Test
     void shouldGetANewIdUnderAnotherName() throws IOException {
         try (FakeKernel kernel = kernel(ChangeScope.SHARED)) {

@@ -35,6 +35,8 @@ public record Negotiation(int minor, long flags) {
     private static final long OPEN_TRUNCATES = 1 << 3; // open includes O_TRUNC
     private static final long BIG_WRITES = 1 << 5;
     private static final long AUTO_INVALIDATE = 1 << 12;
+    private static final long READDIRPLUS = 1 << 13;
+    private static final long READDIRPLUS_AUTO = 1 << 14;
     private static final long PARALLEL_DIRECTORIES = 1 << 18;
     private static final long MAX_PAGES = 1 << 22;
     private static final long CACHE_LINKS = 1 << 23;
@@ -48,6 +50,8 @@ public record Negotiation(int minor, long flags) {
                     | OPEN_TRUNCATES
                     | BIG_WRITES
                     | AUTO_INVALIDATE
+                    | READDIRPLUS
+                    | READDIRPLUS_AUTO
                     | PARALLEL_DIRECTORIES
                     | MAX_PAGES
                     | CACHE_LINKS
@@ -83,6 +87,11 @@ public record Negotiation(int minor, long flags) {
     /** Whether a name can be marked as expired without evicting it. */
     public boolean canExpireNames() {
         return (flags & EXPIRE_ONLY) != 0;
+    }
+
+    /** These features without listings that include attributes. */
+    public Negotiation withoutStatusInListings() {
+        return new Negotiation(minor, flags & ~(READDIRPLUS | READDIRPLUS_AUTO));
     }
 
     /** Writes the answer to INIT. */

@@ -73,7 +73,7 @@ public final class Reply {
     }
 
     /**
-     * LOOKUP, MKNOD, MKDIR, CREATE: a node with its name.
+     * LOOKUP, MKNOD, MKDIR, CREATE and entries of READDIRPLUS: a node with its name.
      *
      * @param nameSeconds how long the kernel may cache the name
      * @param statusSeconds how long the kernel may cache the attributes
@@ -150,26 +150,26 @@ public final class Reply {
     }
 
     /**
-     * READDIR, READDIRPLUS: adds a name to the listing.
+     * READDIR, and READDIRPLUS after the entry: adds a name to the listing.
      *
      * @param nextOffset the offset that continues after this name; not 0
-     * @param withEntry whether an empty entry comes before it, for READDIRPLUS
      * @return false if there is no space for it
      */
-    public boolean putName(DirectoryEntry entry, long nextOffset, boolean withEntry) {
+    public boolean putName(DirectoryEntry entry, long nextOffset) {
         String name = entry.name();
-        int size = nameBytes(name) + (withEntry ? ENTRY_BYTES : 0);
-        if (bytes.position() + size > listingEnd) {
+        if (bytes.position() + nameBytes(name) > listingEnd) {
             return false;
-        }
-        if (withEntry) {
-            putNoEntry(0);
         }
         bytes.putLong(entry.inode()).putLong(nextOffset).putInt(name.length());
         bytes.putInt(entry.mode() >>> TYPE_SHIFT);
         putText(name);
         fill(-name.length() & 7);
         return true;
+    }
+
+    /** READDIRPLUS: whether there is space for a name with its entry. */
+    public boolean hasRoomForEntry(String name) {
+        return bytes.position() + ENTRY_BYTES + nameBytes(name) <= listingEnd;
     }
 
     private static int nameBytes(String name) {

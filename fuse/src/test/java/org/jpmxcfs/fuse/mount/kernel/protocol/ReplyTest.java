@@ -84,9 +84,9 @@ class ReplyTest {
         reply.beginListing(80);
 
         // when
-        boolean first = reply.putName(new DirectoryEntry("a", 7, 0100000), 1, false);
-        boolean second = reply.putName(new DirectoryEntry("abcdefghi", 8, 0040000), 2, false);
-        boolean third = reply.putName(new DirectoryEntry("b", 9, 0100000), 3, false);
+        boolean first = reply.putName(new DirectoryEntry("a", 7, 0100000), 1);
+        boolean second = reply.putName(new DirectoryEntry("abcdefghi", 8, 0040000), 2);
+        boolean third = reply.putName(new DirectoryEntry("b", 9, 0100000), 3);
 
         // then
         assertTrue(first);
@@ -96,17 +96,6 @@ class ReplyTest {
         assertEquals(8, bytes.getInt(16 + 20)); // a regular file
         assertEquals(9, bytes.getInt(16 + 32 + 16)); // bytes of the name
         assertEquals(4, bytes.getInt(16 + 32 + 20)); // a directory
-    }
-
-    @Test
-    void shouldPutAnEmptyEntryBeforeANameIfAsked() {
-        reply.beginListing(1000);
-
-        assertTrue(reply.putName(new DirectoryEntry("a", 7, 0100000), 1, true));
-
-        assertEquals(16 + 128 + 32, reply.finish(1));
-        assertEquals(0, bytes.getLong(16)); // no node: the kernel looks the name up
-        assertEquals(7, bytes.getLong(16 + 128));
     }
 
     @Test
