@@ -241,7 +241,7 @@ final class KernelCache implements TreeListener {
             replaced();
             return;
         }
-        changes.incrementAndGet();
+        treeChanged(false);
         known.forEach(
                 node -> {
                     node.namesChangedNanos = nanoClock.getAsLong();
@@ -423,7 +423,7 @@ final class KernelCache implements TreeListener {
     public void named(Attributes entry) {
         Name name = Name.of(entry);
         boolean isOwn = notifier.isOwnChange(name);
-        changes.incrementAndGet();
+        treeChanged(isOwn);
         if (uncacheMissing(name) && !isOwn) {
             notifier.invalidateName(name);
         }
@@ -436,7 +436,7 @@ final class KernelCache implements TreeListener {
     public void unnamed(Attributes entry) {
         Name name = Name.of(entry);
         boolean isOwn = notifier.noteLoss(name);
-        changes.incrementAndGet();
+        treeChanged(isOwn);
         if (!isOwn) {
             known.forEach(entry.inode(), node -> nameRemoved(node, name, entry.isDirectory()));
         }
@@ -463,7 +463,8 @@ final class KernelCache implements TreeListener {
 
     @Override
     public void changed(Attributes entry) {
-        changes.incrementAndGet();
+        KnownNode first = known.get(entry.inode());
+        treeChanged(first != null && first.isOwnChange());
         known.forEach(entry.inode(), node -> contentChanged(node, node.isOwnChange()));
     }
 
@@ -501,7 +502,7 @@ final class KernelCache implements TreeListener {
 
     @Override
     public void replaced() {
-        changes.incrementAndGet();
+        treeChanged(false);
         for (Name name : missing()) {
             if (uncacheMissing(name)) {
                 notifier.invalidateName(name);
@@ -562,6 +563,11 @@ final class KernelCache implements TreeListener {
         if (!isOwn && directory.uncache(KnownNode.LISTING) != 0) {
             notifier.invalidateListing(name);
         }
+    }
+
+    private void treeChanged(boolean isOwn) {
+        changes.incrementAndGet();
+        known.treeChanged(isOwn);
     }
 
     private boolean isQuiet(long changedNanos) {

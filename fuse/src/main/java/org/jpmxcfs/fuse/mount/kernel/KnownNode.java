@@ -76,14 +76,14 @@ final class KnownNode {
 
     private volatile long lookups; // changed by KnownNodes only, one thread at a time
 
-    /** Creates a node without lookups. It may have changed until now. */
-    KnownNode(long id, long inode, Location at, long nameKey, long nowNanos) {
+    /** Creates a node without lookups, which may have changed last at this time. */
+    KnownNode(long id, long inode, Location at, long nameKey, long changedNanos) {
         this.id = id;
         this.inode = inode;
         this.at = at.equals(Location.of(inode)) ? null : at;
         this.nameKey = nameKey;
-        this.changedByOthersNanos = nowNanos;
-        this.namesChangedNanos = nowNanos;
+        this.changedByOthersNanos = changedNanos;
+        this.namesChangedNanos = changedNanos;
     }
 
     /** A node that the kernel knows from another process, and may have cached as a whole. */

@@ -30,6 +30,8 @@ final class KnownNodes {
     private final LongFunction<Location> locations;
     private final boolean isByName;
     private final LongSupplier nanoClock;
+    private volatile long treeChangedNanos;
+    private volatile long treeChangedByOthersNanos;
 
     /**
      * Starts with the root, which is never forgotten.
@@ -41,6 +43,8 @@ final class KnownNodes {
         this.locations = locations;
         this.isByName = isByName;
         this.nanoClock = nanoClock;
+        this.treeChangedNanos = nanoClock.getAsLong() - KernelCache.QUIET_NANOS;
+        this.treeChangedByOthersNanos = treeChangedNanos;
         lookedUp(TreeOperations.ROOT, 0);
     }
 
@@ -54,6 +58,19 @@ final class KnownNodes {
                 addAlias(node);
                 nextAlias = Math.max(nextAlias, node.id + 1);
             }
+        }
+    }
+
+    /**
+     * Notes that something in the tree changed. A node that becomes known later has no history, so
+     * this may have been its own change.
+     *
+     * @param isOwn whether a client of this mount made the change
+     */
+    void treeChanged(boolean isOwn) {
+        treeChangedNanos = nanoClock.getAsLong();
+        if (!isOwn) {
+            treeChangedByOthersNanos = treeChangedNanos;
         }
     }
 
@@ -114,7 +131,10 @@ final class KnownNodes {
     }
 
     private KnownNode create(long id, long inode, long nameKey) {
-        return new KnownNode(id, inode, locations.apply(inode), nameKey, nanoClock.getAsLong());
+        KnownNode node =
+                new KnownNode(id, inode, locations.apply(inode), nameKey, treeChangedNanos);
+        node.changedByOthersNanos = treeChangedByOthersNanos;
+        return node;
     }
 
     private long key(Name name) {

@@ -83,6 +83,15 @@ class KernelMountTest {
     }
 
     @Test
+    void shouldLetTheKernelKeepTheAttributesOfAFileThatItHasJustCreated() throws IOException {
+        try (FakeKernel kernel = kernel(ChangeScope.OWN)) {
+            kernel.create("new");
+
+            assertEquals(Reply.FOREVER, kernel.statusSeconds("new"));
+        }
+    }
+
+    @Test
     void shouldGetANewIdUnderAnotherName() throws IOException {
         try (FakeKernel kernel = kernel(ChangeScope.SHARED)) {
             // given
