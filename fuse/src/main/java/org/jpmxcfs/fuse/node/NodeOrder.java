@@ -29,7 +29,7 @@ import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.audit.AuditTrail;
 import org.jpmxcfs.fuse.history.trial.TrialWatch;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
-import org.jpmxcfs.fuse.machine.systemd.HostName;
+import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.author.Processes;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -152,13 +152,7 @@ final class NodeOrder extends NodePart
     }
 
     private void publishAddress() {
-        List<String> addresses = List.of();
-        try {
-            addresses = HostName.addresses(nodeName());
-        } catch (IOException e) {
-            LOG.warn("the address of node {} is unknown: {}", nodeName(), e.getMessage());
-        }
-        NodeAddress.first(addresses)
+        NodeAddress.first(Libc.addresses(nodeName()))
                 .ifPresentOrElse(
                         address -> entries.set("nodeip", Names.toBytes(address + '\0')),
                         () ->

@@ -4,6 +4,7 @@ import com.kenai.jffi.Library;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -52,6 +53,13 @@ public final class Libc {
     private static final int SCM_RIGHTS = 1;
     private static final int SUN_PATH_OFFSET = 2; // of sun_path in struct sockaddr_un
     private static final int SUN_PATH_BYTES_MAX = 107;
+    private static final int ADDRINFO_BYTES = 48; // struct addrinfo, and its members
+    private static final int AI_SOCKTYPE_OFFSET = 8;
+    private static final int AI_ADDRLEN_OFFSET = 16;
+    private static final int AI_ADDR_OFFSET = 24;
+    private static final int AI_NEXT_OFFSET = 40;
+    private static final int NI_NUMERICHOST = 1;
+    private static final int ADDRESS_TEXT_BYTES = 128;
     private static final int GROUP_ID_OFFSET = 16; // of gr_gid in struct group, behind two pointers
 
     /** The functions by their C signatures; jnr-ffi needs pointers and integers. */
@@ -104,6 +112,19 @@ public final class Libc {
         Pointer getgrnam(String name);
 
         Pointer getpwuid(int uid);
+
+        int getaddrinfo(String node, String service, Pointer hints, Pointer result);
+
+        void freeaddrinfo(Pointer list);
+
+        int getnameinfo(
+                Pointer address,
+                int addressBytes,
+                Pointer host,
+                int hostBytes,
+                Pointer service,
+                int serviceBytes,
+                int flags);
     }
 
     static final Functions FUNCTIONS = LibraryLoader.create(Functions.class).load("libc.so.6");
@@ -139,6 +160,33 @@ public final class Libc {
     public static synchronized Optional<String> userName(int uid) {
         Pointer user = FUNCTIONS.getpwuid(uid);
         return user == null ? Optional.empty() : Optional.of(user.getPointer(0).getString(0));
+    }
+
+    /**
+     * Resolves a host to addresses in the system's order. Java would put those of IPv4 first, and
+     * getent(1) maps them to IPv6 while no interface has an IPv4 address, as during a boot.
+     */
+    public static List<String> addresses(String host) {
+        Pointer hints = Memory.allocateDirect(RUNTIME, ADDRINFO_BYTES, true);
+        hints.putInt(AI_SOCKTYPE_OFFSET, SOCK_DGRAM); // else each is named for all types
+        Pointer result = Memory.allocateDirect(RUNTIME, Long.BYTES, true);
+        List<String> addresses = new ArrayList<>();
+        if (FUNCTIONS.getaddrinfo(host, null, hints, result) != 0) {
+            return addresses;
+        }
+        Pointer list = result.getPointer(0);
+        Pointer text = Memory.allocateDirect(RUNTIME, ADDRESS_TEXT_BYTES, true);
+        for (Pointer entry = list; entry != null; entry = entry.getPointer(AI_NEXT_OFFSET)) {
+            Pointer address = entry.getPointer(AI_ADDR_OFFSET);
+            int bytes = entry.getInt(AI_ADDRLEN_OFFSET);
+            if (FUNCTIONS.getnameinfo(
+                            address, bytes, text, ADDRESS_TEXT_BYTES, null, 0, NI_NUMERICHOST)
+                    == 0) {
+                addresses.add(text.getString(0));
+            }
+        }
+        FUNCTIONS.freeaddrinfo(list);
+        return addresses;
     }
 
     /** Exchanges the names of two directories at one instant; ZFS before 2.2 cannot. */
