@@ -8,7 +8,6 @@ public final class Errnos {
     public static final int EPERM = 1;
     public static final int ENOENT = 2;
     public static final int EIO = 5;
-    public static final int ENXIO = 6; // a position beyond the end of a file
     public static final int EBADF = 9;
     public static final int EACCES = 13;
     public static final int EBUSY = 16;
