@@ -109,12 +109,7 @@ public final class BackgroundTask implements AutoCloseable {
     public boolean stop() {
         isStopped = true;
         wake();
-        try {
-            thread.join(STOP_MILLIS_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return !thread.isAlive();
+        return DaemonThreads.join(thread, STOP_MILLIS_MAX);
     }
 
     @Override

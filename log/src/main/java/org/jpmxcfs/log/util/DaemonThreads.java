@@ -58,13 +58,29 @@ public final class DaemonThreads {
      * that a thread is writing to, such as the journal.
      */
     public static void stop(ExecutorService executor) {
+        drain(executor, TimeUnit.SECONDS.toMillis(STOP_SECONDS_MAX));
+        executor.shutdownNow();
+    }
+
+    /** Refuses further tasks and waits for the others; returns whether all have ended. */
+    public static boolean drain(ExecutorService executor, long millisMax) {
         executor.shutdown();
         try {
-            executor.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+            return executor.awaitTermination(millisMax, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Waits for a thread; returns whether it has ended. */
+    public static boolean join(Thread thread, long millisMax) {
+        try {
+            thread.join(millisMax);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        executor.shutdownNow();
+        return !thread.isAlive();
     }
 
     public static ThreadFactory factory(String name) {

@@ -64,12 +64,7 @@ public final class LogOutbox implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
-        writer.shutdown();
-        try {
-            writer.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.drain(writer, CLOSE_MILLIS);
     }
 
     private Void submitUntilQuorate(LogMessage message, Author by) throws InterruptedException {

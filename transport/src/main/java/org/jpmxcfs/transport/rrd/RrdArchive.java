@@ -88,13 +88,8 @@ public final class RrdArchive implements AutoCloseable {
     /** Writes waiting samples for up to 3 seconds, and stops the thread. */
     @Override
     public void close() {
-        thread.shutdown();
-        try {
-            if (thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                daemon.close();
-            }
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
+        if (DaemonThreads.drain(thread, CLOSE_MILLIS)) {
+            daemon.close();
         }
     }
 

@@ -73,12 +73,7 @@ final class Dispatcher {
         if (callers.isHeldByCurrentThread() || Thread.currentThread() == thread) {
             return; // it ends when the callback returns
         }
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        if (thread.isAlive()) {
+        if (!DaemonThreads.join(thread, STOP_MILLIS)) {
             LOG.warn("{} did not stop within {} ms", thread.getName(), STOP_MILLIS);
         }
     }

@@ -88,12 +88,7 @@ public final class QbServer implements AutoCloseable {
     @Override
     public void close() {
         started.thenAccept(loop -> loop.askToStop(() -> qb.qb_ipcs_destroy(service)));
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-        }
-        if (thread.isAlive()) {
+        if (!DaemonThreads.join(thread, STOP_MILLIS)) {
             LOG.warn("IPC: service {} did not stop within {} ms", config.name(), STOP_MILLIS);
         }
     }

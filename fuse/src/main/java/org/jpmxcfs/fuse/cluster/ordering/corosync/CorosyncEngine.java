@@ -190,11 +190,7 @@ final class CorosyncEngine implements Sequencer {
         isStopping = true;
         files.abandonCallers();
         wakeUps.release();
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.join(thread, STOP_MILLIS);
         files.close();
         digests.shutdownNow();
     }
