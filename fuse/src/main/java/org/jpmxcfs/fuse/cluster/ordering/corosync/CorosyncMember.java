@@ -3,15 +3,20 @@ package org.jpmxcfs.fuse.cluster.ordering.corosync;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile;
+import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Names;
@@ -168,12 +173,82 @@ public final class CorosyncMember extends ClusterOrdering {
 
     @Override
     public OrderStatus status() {
-        return new CorosyncFacts(
-                        engine, membership(), hostConfig, trouble(), configuration.nodeLoss())
-                .asStatus();
+        Membership membership = membership();
+        FileGroupStatus known = engine.groupStatus;
+        OrderStatus.Cluster cluster =
+                new OrderStatus.Cluster(
+                        "corosync",
+                        Objects.requireNonNullElse(membership.cluster(), ""),
+                        membership.clusterVersion(),
+                        engine.isQuorate(),
+                        null,
+                        known.mode.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        null,
+                        trouble(known),
+                        known.verificationCount,
+                        known.areTreesEqual,
+                        details(known));
+        return new OrderStatus(
+                "corosync",
+                cluster,
+                membership.members().stream()
+                        .map(member -> statusOf(member, membership.clusterVersion()))
+                        .toList());
     }
 
-    private String trouble() {
+    private String trouble(FileGroupStatus known) {
+        if (engine.isGone) {
+            return engine.quorumTrouble()
+                    + "; if it ends at once, %s is older than on the other nodes: copy it from one of them first, or, if they have removed this node, run 'jpmxcfs node separate'"
+                            .formatted(hostConfig);
+        }
+        return Stream.of(known.trouble, engine.quorumTrouble(), configTrouble())
+                .filter(line -> !line.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private Map<String, Object> details(FileGroupStatus known) {
+        Map<String, Object> details = known.details(engine::nameOf);
+        details.put("ring", engine.ring);
+        configuration
+                .nodeLoss()
+                .ifPresent(
+                        loss -> {
+                            details.put("nodeLossMillis", loss.blockedMillis());
+                            if (!loss.fencingRisk().isEmpty()) {
+                                details.put(OrderStatus.FENCING_RISK, loss.fencingRisk());
+                            }
+                        });
+        return details;
+    }
+
+    private OrderStatus.Member statusOf(MembersFile.Member member, long version) {
+        return OrderStatus.Member.of(
+                member.name(),
+                Integer.toUnsignedLong(member.id()),
+                Objects.requireNonNullElse(member.address(), ""),
+                member.id() == engine.nodeId(),
+                member.isOnline(),
+                member.isOnline() ? engine.status.clockAheadSeconds(member.id()) * 1_000L : null,
+                member.isOnline() ? null : outdated(member.id(), version));
+    }
+
+    /** A Corosync that starts with an older file than the others have ends itself. */
+    private String outdated(int id, long version) {
+        return engine.members.stream()
+                .filter(member -> member.nodeId() == id && !member.isJoined())
+                .filter(member -> member.version() < version)
+                .findFirst()
+                .map(
+                        member ->
+                                "its Corosync had config_version %d and the cluster has %d: copy %s to it, then start Corosync there"
+                                        .formatted(member.version(), version, hostConfig))
+                .orElse(null);
+    }
+
+    /** Why corosync.conf of the tree is not followed; empty when it is. */
+    private String configTrouble() {
         if (!isConnecting) {
             return "the tree belongs to another cluster than %s: delete the wrong one of config.db and that file, and start again"
                     .formatted(hostConfig);
