@@ -67,13 +67,12 @@ public final class Authority {
 
     /** The same authority with a certificate that ends later; what it has issued stays valid. */
     public Authority renewed(InstantSource clock) {
-        return certified(
-                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
-                certificate.getPublicKey(),
-                key,
-                certificate.getNotBefore().toInstant(),
-                clock,
-                random);
+        Instant from = certificate.getNotBefore().toInstant();
+        return certified(ownName(), certificate.getPublicKey(), key, from, clock, random);
+    }
+
+    private X500Name ownName() {
+        return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     }
 
     private static Authority certified(
@@ -96,7 +95,7 @@ public final class Authority {
                     false,
                     new JcaX509ExtensionUtils().createSubjectKeyIdentifier(publicKey));
             return new Authority(key, sign(builder, key), random);
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("this Java cannot make certificates", e);
         }
     }
@@ -162,18 +161,13 @@ public final class Authority {
         nodeNames.forEach(Authority::requireName);
         Instant authorityEnd = certificate.getNotAfter().toInstant();
         Instant end = now(clock).plus(Duration.ofDays(days));
+        Instant to = end.isAfter(authorityEnd) ? authorityEnd : end;
         X509v3CertificateBuilder builder =
-                builder(
-                        X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
-                        name(nodeNames.get(0)),
-                        nodeKey,
-                        from,
-                        end.isAfter(authorityEnd) ? authorityEnd : end,
-                        random);
+                builder(ownName(), name(nodeNames.get(0)), nodeKey, from, to, random);
         try {
             addNodeExtensions(builder, nodeNames, nodeKey);
             return sign(builder, key);
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("this Java cannot make certificates", e);
         }
     }
@@ -221,14 +215,10 @@ public final class Authority {
     }
 
     private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)
-            throws GeneralSecurityException {
-        try {
-            return new JcaX509CertificateConverter()
-                    .getCertificate(
-                            builder.build(new JcaContentSignerBuilder(Keys.SIGNATURE).build(key)));
-        } catch (OperatorCreationException e) {
-            throw new GeneralSecurityException(e);
-        }
+            throws GeneralSecurityException, OperatorCreationException {
+        return new JcaX509CertificateConverter()
+                .getCertificate(
+                        builder.build(new JcaContentSignerBuilder(Keys.SIGNATURE).build(key)));
     }
 
     private static X500Name name(String commonName) {

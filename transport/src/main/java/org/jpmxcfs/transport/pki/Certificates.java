@@ -23,8 +23,12 @@ public final class Certificates {
 
     /** SHA-256 over the certificate as it is sent (DER). */
     public static byte[] fingerprint(X509Certificate certificate) {
+        return Sha256.of(encoded(certificate));
+    }
+
+    static byte[] encoded(X509Certificate certificate) {
         try {
-            return Sha256.of(certificate.getEncoded());
+            return certificate.getEncoded();
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException("a decoded certificate can be encoded", e);
         }

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -22,11 +21,7 @@ public final class Pem {
     private Pem() {}
 
     public static String of(X509Certificate certificate) {
-        try {
-            return block(CERTIFICATE, certificate.getEncoded());
-        } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("a decoded certificate can be encoded", e);
-        }
+        return block(CERTIFICATE, Certificates.encoded(certificate));
     }
 
     /** A private key as text, in PKCS #8 and not encrypted. */
