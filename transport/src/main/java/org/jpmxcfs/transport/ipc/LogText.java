@@ -3,6 +3,7 @@ package org.jpmxcfs.transport.ipc;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Names;
@@ -15,6 +16,7 @@ import org.jpmxcfs.log.model.Names;
  */
 public final class LogText {
     private static final int DELETE = 127;
+    private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]"); // or DELETE
 
     private LogText() {}
 
@@ -59,13 +61,7 @@ public final class LogText {
                     .decode(ByteBuffer.wrap(Names.toBytes(bytes)))
                     .toString();
         } catch (CharacterCodingException notUtf8) {
-            return bytes.chars()
-                    .map(c -> c < DELETE ? c : '?')
-                    .collect(
-                            StringBuilder::new,
-                            StringBuilder::appendCodePoint,
-                            StringBuilder::append)
-                    .toString();
+            return NOT_ASCII.matcher(bytes).replaceAll("?");
         }
     }
 }

@@ -38,8 +38,7 @@ final class QbConnections {
 
     private final LibQb qb;
     private final IpcService service;
-    private final int readersGid;
-    private final int connectionsMax;
+    private final QbConfig config;
     private final Map<Long, Connected> clients = new HashMap<>();
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
     private final Pointer stats = Native.bytes(STATS_BYTES);
@@ -56,8 +55,7 @@ final class QbConnections {
     QbConnections(LibQb qb, IpcService service, QbConfig config) {
         this.qb = qb;
         this.service = service;
-        this.readersGid = config.readersGid();
-        this.connectionsMax = config.connectionsMax();
+        this.config = config;
         makeRoom(BUFFER_BYTES_MIN);
         handlers =
                 Native.pointers(
@@ -75,13 +73,13 @@ final class QbConnections {
 
     private int accept(long connection, int uid, int gid) {
         try {
-            Access access = Access.of(uid, gid, readersGid);
+            Access access = Access.of(uid, gid, config.readersGid());
             if (access == Access.REFUSED) {
                 LOG.warn("IPC: connection of uid {} gid {} refused", uid, gid);
                 return REJECTED;
             }
-            if (clients.size() >= connectionsMax) {
-                LOG.warn("IPC: connection refused: {} are open already", connectionsMax);
+            if (clients.size() >= config.connectionsMax()) {
+                LOG.warn("IPC: connection refused: {} are open already", config.connectionsMax());
                 return REJECTED;
             }
             clients.put(
@@ -121,12 +119,8 @@ final class QbConnections {
      * size is chosen by the client, so it is copied once and only the copy is checked.
      */
     private static byte[] copy(Pointer message, long size, int sizeMax) {
-        if (size < RequestReader.HEADER_BYTES || size > sizeMax) {
-            byte[] header = new byte[RequestReader.HEADER_BYTES];
-            message.get(0, header, 0, header.length);
-            return header;
-        }
-        byte[] copy = new byte[(int) size];
+        boolean isPossible = size >= RequestReader.HEADER_BYTES && size <= sizeMax;
+        byte[] copy = new byte[isPossible ? (int) size : RequestReader.HEADER_BYTES];
         message.get(0, copy, 0, copy.length);
         return copy;
     }
