@@ -403,7 +403,7 @@ class ClusterCommandTest {
     }
 
     private static String token(String node, int port) {
-        return new Token(node, "127.0.0.1", port, new byte[32], new byte[24]).toText();
+        return new Token(node, "127.0.0.1", port, new byte[32], new byte[24], null).toText();
     }
 
     private CommandRun create(String name) {

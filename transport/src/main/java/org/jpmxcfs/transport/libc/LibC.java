@@ -10,12 +10,10 @@ import jnr.ffi.types.ssize_t;
 public interface LibC {
     String SONAME = "libc.so.6";
 
-    /** {@code EFD_CLOEXEC | EFD_NONBLOCK}, or the same flags for a pipe. */
+    /** {@code EFD_CLOEXEC | EFD_NONBLOCK}. */
     int CLOSE_ON_EXEC_NONBLOCKING = 02000000 | 04000;
 
     int eventfd(int count, int flags);
-
-    int pipe2(@Out int[] ends, int flags);
 
     @ssize_t
     long read(int fd, @Out byte[] bytes, @size_t long count);

@@ -106,7 +106,13 @@ class EnrolmentTest {
         String before = new String(membership().read().toBytes(), StandardCharsets.US_ASCII);
         Token token = invite("pi", Kind.WITNESS);
         Token ofOlderVersion =
-                new Token("pi", token.address(), token.port(), token.authority(), token.secret());
+                new Token(
+                        "pi",
+                        token.address(),
+                        token.port(),
+                        token.authority(),
+                        token.secret(),
+                        null);
 
         // when
         assertRefused("use the version of the cluster", () -> join(ofOlderVersion));
@@ -179,7 +185,8 @@ class EnrolmentTest {
                         good.address(),
                         good.port(),
                         good.authority(),
-                        new byte[Invitations.SECRET_BYTES]);
+                        new byte[Invitations.SECRET_BYTES],
+                        null);
 
         // when / then
         assertRefused("not good for node node2", () -> join(wrong));
@@ -192,7 +199,8 @@ class EnrolmentTest {
                                         good.address(),
                                         good.port(),
                                         good.authority(),
-                                        good.secret())));
+                                        good.secret(),
+                                        null)));
         join(good);
     }
 
@@ -378,7 +386,8 @@ class EnrolmentTest {
         // given
         Token token = invite("node2");
         Token otherCluster =
-                new Token("node2", token.address(), token.port(), new byte[32], token.secret());
+                new Token(
+                        "node2", token.address(), token.port(), new byte[32], token.secret(), null);
 
         // when / then
         assertRefused("not understood", () -> join(otherCluster));

@@ -15,7 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TokenTest {
     private static final Token TOKEN =
             new Token(
-                    "node4", "fd00::1", 5410, filled(32, 1), filled(Invitations.SECRET_BYTES, -1));
+                    "node4",
+                    "fd00::1",
+                    5410,
+                    filled(32, 1),
+                    filled(Invitations.SECRET_BYTES, -1),
+                    null);
 
     @Test
     void shouldComeBackFromOneWord() throws Exception {

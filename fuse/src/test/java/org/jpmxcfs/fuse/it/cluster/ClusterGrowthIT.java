@@ -130,7 +130,13 @@ class ClusterGrowthIT {
     /** The same token with an address that no host has. */
     private static String astray(String token) throws IOException {
         Token good = Token.parse(token);
-        return new Token(good.node(), "10.77.0.99", good.port(), good.authority(), good.secret())
+        return new Token(
+                        good.node(),
+                        "10.77.0.99",
+                        good.port(),
+                        good.authority(),
+                        good.secret(),
+                        null)
                 .toText();
     }
 

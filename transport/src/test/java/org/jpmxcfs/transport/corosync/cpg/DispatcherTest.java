@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import jnr.ffi.annotations.Out;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.transport.libc.LibC;
 import org.junit.jupiter.api.AfterEach;
@@ -45,10 +46,17 @@ class DispatcherTest {
         return ResultCode.OK;
     }
 
+    public interface Pipes {
+        int pipe2(@Out int[] ends, int flags);
+    }
+
     @BeforeEach
     void start() throws CorosyncCallException {
         libc = Corosync.load(LibC.class, LibC.SONAME);
-        assertEquals(0, libc.pipe2(pipe, LibC.CLOSE_ON_EXEC_NONBLOCKING));
+        assertEquals(
+                0,
+                Corosync.load(Pipes.class, LibC.SONAME)
+                        .pipe2(pipe, LibC.CLOSE_ON_EXEC_NONBLOCKING));
         dispatcher =
                 new Dispatcher(
                         libc,
