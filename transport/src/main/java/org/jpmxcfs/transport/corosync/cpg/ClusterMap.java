@@ -1,10 +1,11 @@
 package org.jpmxcfs.transport.corosync.cpg;
 
+import static org.jpmxcfs.transport.corosync.cpg.CorosyncCallException.check;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import jnr.ffi.Pointer;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.libc.LibC;
@@ -42,7 +43,7 @@ public final class ClusterMap implements AutoCloseable {
         this.cmap = corosync.cmap();
         this.libc = corosync.libc();
         long[] opened = new long[1];
-        CorosyncCallException.check("cmap_initialize", cmap.cmap_initialize(opened));
+        check("cmap_initialize", cmap.cmap_initialize(opened));
         handle = opened[0];
         try {
             track(NODES);
@@ -60,8 +61,7 @@ public final class ClusterMap implements AutoCloseable {
      * @throws CorosyncCallException if Corosync has ended
      */
     public boolean refresh() throws CorosyncCallException {
-        CorosyncCallException.check(
-                "cmap_dispatch", cmap.cmap_dispatch(handle, LibCmap.ALL_NONBLOCKING));
+        check("cmap_dispatch", cmap.cmap_dispatch(handle, LibCmap.ALL_NONBLOCKING));
         if (!isStale) {
             return false;
         }
@@ -86,7 +86,7 @@ public final class ClusterMap implements AutoCloseable {
 
     private void track(String prefix) throws CorosyncCallException {
         Pointer function = Native.function(LibCmap.Notify.class, notify);
-        CorosyncCallException.check(
+        check(
                 "cmap_track_add",
                 cmap.cmap_track_add(
                         handle, prefix, LibCmap.TRACK_ALL_BELOW, function, null, new long[1]));
@@ -106,7 +106,7 @@ public final class ClusterMap implements AutoCloseable {
             node = NODES + nodes.size();
         }
         nodes.sort(Comparator.comparingInt(ConfiguredCluster.Node::id));
-        long version = number("totem.config_version").orElse(0);
+        long version = number("totem.config_version").orElse(0L);
         return new ConfiguredCluster(text("totem.cluster_name"), version, nodes);
     }
 
@@ -114,17 +114,14 @@ public final class ClusterMap implements AutoCloseable {
     private Optional<Member> member(int id) {
         String member = MEMBERS + Integer.toUnsignedString(id);
         boolean isJoined = text(member + ".status").equals("joined");
-        OptionalLong version = number(member + ".config_version");
-        return version.isPresent()
-                ? Optional.of(new Member(id, isJoined, version.getAsLong()))
-                : Optional.empty();
+        return number(member + ".config_version").map(version -> new Member(id, isJoined, version));
     }
 
-    private OptionalLong number(String name) {
+    private Optional<Long> number(String name) {
         long[] value = new long[1];
         return cmap.cmap_get_uint64(handle, name, value) == ResultCode.OK
-                ? OptionalLong.of(value[0])
-                : OptionalLong.empty();
+                ? Optional.of(value[0])
+                : Optional.empty();
     }
 
     private String text(String name) {

@@ -1,5 +1,7 @@
 package org.jpmxcfs.transport.corosync.cpg;
 
+import static org.jpmxcfs.transport.corosync.cpg.CorosyncCallException.check;
+
 import jnr.ffi.Pointer;
 import jnr.ffi.annotations.Out;
 import org.jpmxcfs.transport.libc.LibC;
@@ -53,12 +55,11 @@ public record Corosync(LibCpg cpg, LibQuorum quorum, LibCmap cmap, LibCfg cfg, L
      */
     public void reloadConfiguration() throws CorosyncCallException {
         long[] handle = new long[1];
-        CorosyncCallException.check(
+        check(
                 "corosync_cfg_initialize",
                 cfg.corosync_cfg_initialize(handle, Native.bytes(Long.BYTES)));
         try {
-            CorosyncCallException.check(
-                    "corosync_cfg_reload_config", cfg.corosync_cfg_reload_config(handle[0]));
+            check("corosync_cfg_reload_config", cfg.corosync_cfg_reload_config(handle[0]));
         } finally {
             cfg.corosync_cfg_finalize(handle[0]);
         }

@@ -1,5 +1,7 @@
 package org.jpmxcfs.transport.corosync.cpg;
 
+import static org.jpmxcfs.transport.corosync.cpg.CorosyncCallException.check;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,15 +85,13 @@ public final class CpgGroup implements AutoCloseable {
         model.putInt(0, LibCpg.MODEL);
         model.putInt(FLAGS_AT, LibCpg.WITH_PRESENT_RING);
         long[] opened = new long[1];
-        CorosyncCallException.check(
-                "cpg_model_initialize",
-                cpg.cpg_model_initialize(opened, LibCpg.MODEL, model, null));
+        check("cpg_model_initialize", cpg.cpg_model_initialize(opened, LibCpg.MODEL, model, null));
         handle = opened[0];
         try {
             int[] value = new int[1];
-            CorosyncCallException.check("cpg_local_get", cpg.cpg_local_get(handle, value));
+            check("cpg_local_get", cpg.cpg_local_get(handle, value));
             nodeId = value[0];
-            CorosyncCallException.check("cpg_fd_get", cpg.cpg_fd_get(handle, value));
+            check("cpg_fd_get", cpg.cpg_fd_get(handle, value));
             dispatcher =
                     new Dispatcher(
                             corosync.libc(),
@@ -127,7 +127,7 @@ public final class CpgGroup implements AutoCloseable {
         try (CpgGroup visitor = new CpgGroup(Corosync.load(), name, new Listener() {})) {
             Pointer addresses = Native.bytes(MEMBERS_MAX * ADDRESS_BYTES);
             int[] count = new int[1];
-            CorosyncCallException.check(
+            check(
                     "cpg_membership_get",
                     visitor.cpg.cpg_membership_get(visitor.handle, visitor.name, addresses, count));
             return list(addresses, count[0]);
@@ -149,7 +149,7 @@ public final class CpgGroup implements AutoCloseable {
             LockSupport.parkNanos(JOIN_AGAIN_NANOS);
             code = tryToJoin();
         }
-        CorosyncCallException.check("cpg_join", code);
+        check("cpg_join", code);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class CpgGroup implements AutoCloseable {
             if (ResultCode.isTemporary(code)) {
                 return false;
             }
-            CorosyncCallException.check("cpg_mcast_joined", code);
+            check("cpg_mcast_joined", code);
             return true;
         }
     }

@@ -1,5 +1,7 @@
 package org.jpmxcfs.transport.corosync.cpg;
 
+import static org.jpmxcfs.transport.corosync.cpg.CorosyncCallException.check;
+
 import java.util.ArrayList;
 import java.util.List;
 import jnr.ffi.Pointer;
@@ -39,13 +41,12 @@ public final class QuorumTracker implements AutoCloseable {
         LibQuorum quorum = corosync.quorum();
         long[] opened = new long[1];
         int[] value = new int[1];
-        CorosyncCallException.check(
-                "quorum_initialize", quorum.quorum_initialize(opened, callbacks, value));
+        check("quorum_initialize", quorum.quorum_initialize(opened, callbacks, value));
         long handle = opened[0];
         hasProvider = value[0] == LibQuorum.PROVIDED;
         try {
-            CorosyncCallException.check("quorum_fd_get", quorum.quorum_fd_get(handle, value));
-            CorosyncCallException.check(
+            check("quorum_fd_get", quorum.quorum_fd_get(handle, value));
+            check(
                     "quorum_trackstart",
                     quorum.quorum_trackstart(handle, LibQuorum.TRACK_CURRENT_AND_CHANGES));
             dispatcher =

@@ -166,7 +166,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
         if (leader.equals(self())) {
             lead(target, List.copyOf(states.values()));
         } else if (!own.equals(target)) {
-            transfer = new Transfer(leader, own, target, synced);
+            transfer = new Transfer(leader, own, target, synced, new LinkedHashMap<>());
         }
     }
 
@@ -179,13 +179,9 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
     }
 
     private static GroupMember leader(Map<GroupMember, TreeIndex> states) {
-        GroupMember leader = null;
-        for (GroupMember member : states.keySet()) {
-            if (leader == null || isFollowedBefore(member, leader, states)) {
-                leader = member;
-            }
-        }
-        return leader;
+        return states.keySet().stream()
+                .reduce((leader, next) -> isFollowedBefore(next, leader, states) ? next : leader)
+                .orElseThrow();
     }
 
     private static boolean isFollowedBefore(
@@ -369,20 +365,17 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
         }
     }
 
-    /** The rows of a leader, collected until they replace this node's tree. */
-    private static final class Transfer {
-        private final GroupMember leader;
-        private final TreeIndex own;
-        private final TreeIndex target;
-        private final List<GroupMember> synced; // members with the leader's tree
-        private final Map<Long, WireRow> rows = new LinkedHashMap<>(); // that have come
-
-        Transfer(GroupMember leader, TreeIndex own, TreeIndex target, List<GroupMember> synced) {
-            this.leader = leader;
-            this.own = own;
-            this.target = target;
-            this.synced = synced;
-        }
+    /**
+     * The rows of a leader, collected until they replace this node's tree.
+     *
+     * @param synced members with the leader's tree
+     */
+    private record Transfer(
+            GroupMember leader,
+            TreeIndex own,
+            TreeIndex target,
+            List<GroupMember> synced,
+            Map<Long, WireRow> rows) {
 
         Consumer<FileEffects> complete() throws MalformedException {
             for (int i = 0; i < target.count(); i++) {

@@ -1,6 +1,5 @@
 package org.jpmxcfs.transport.corosync.sync;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -38,21 +37,15 @@ final class GroupMembers {
 
     /** The members whose tree is the leader's, in their order. */
     List<GroupMember> synced() {
-        List<GroupMember> synced = new ArrayList<>();
-        for (Member member : members.values()) {
-            if (member.isSynced) {
-                synced.add(member.peer);
-            }
-        }
-        return synced;
+        return all().stream().filter(member -> member.isSynced).map(member -> member.peer).toList();
     }
 
     boolean isAllSynced() {
         return members.values().stream().allMatch(member -> member.isSynced);
     }
 
-    int lowestNodeId() {
-        return members.isEmpty() ? 0 : members.firstKey().nodeId();
+    boolean isLowest(int nodeId) {
+        return !members.isEmpty() && members.firstKey().nodeId() == nodeId;
     }
 
     boolean hasAllStates() {

@@ -121,7 +121,7 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
     }
 
     final boolean isLowest() {
-        return members.all().size() > 0 && members.lowestNodeId() == self.nodeId();
+        return members.isLowest(self.nodeId());
     }
 
     final void beginStep(StepTime moment) {
@@ -420,7 +420,7 @@ public abstract sealed class ReplicatedGroup<E extends GroupEffects>
 
     /** Leaves the group; an error mode is only ever followed by a worse one. */
     public final void fail(Mode error, String reason) {
-        if (error.number() > mode.number()) {
+        if (error.compareTo(mode) > 0) {
             leaveReason = reason;
             setMode(error);
         }

@@ -60,7 +60,7 @@ public final class LogRing {
 
     public void add(WireLogLine line) {
         byte[] encoded = line.encode();
-        int room = roomOf(encoded.length);
+        int room = roomOf(line);
         int before = newest();
         int at = before == 0 ? HEAD_BYTES : view.getInt(before + Integer.BYTES);
         if (at + room >= bytes.length) {
@@ -91,11 +91,7 @@ public final class LogRing {
     }
 
     public static int roomOf(WireLogLine line) {
-        return roomOf(line.bytes());
-    }
-
-    private static int roomOf(int lineBytes) {
-        return (lineBytes + ALIGNMENT - 1) & -ALIGNMENT;
+        return (line.bytes() + ALIGNMENT - 1) & -ALIGNMENT;
     }
 
     private int newest() {

@@ -89,12 +89,8 @@ public record WireRow(
     public byte[] digest() {
         MessageDigest sha = Sha256.begin();
         sha.update(attributes());
-        sha.update(content());
+        sha.update(type == FILE ? data : NOTHING);
         return sha.digest();
-    }
-
-    private byte[] content() {
-        return type == FILE ? data : NOTHING;
     }
 
     private byte[] attributes() {

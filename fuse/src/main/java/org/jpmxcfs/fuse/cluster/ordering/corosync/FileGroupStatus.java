@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ final class FileGroupStatus {
     /** Further values for the status, with the names of nodes by their ids. */
     synchronized Map<String, Object> details(IntFunction<String> names) {
         Map<String, Object> shown = new LinkedHashMap<>(details);
-        long since = seconds() - OVERWRITTEN_SECONDS_SHOWN;
+        long since = Instant.now().getEpochSecond() - OVERWRITTEN_SECONDS_SHOWN;
         overwritten.values().removeIf(loss -> loss.seconds < since);
         if (!overwritten.isEmpty()) {
             Map<String, Long> counts = new TreeMap<>();
@@ -69,13 +70,13 @@ final class FileGroupStatus {
         details.put("synchronisedTo", Integer.toUnsignedLong(leader.nodeId()));
         details.put("rowsPut", putCount);
         details.put("rowsRemoved", removedCount);
-        details.put("synchronisationTime", seconds());
+        details.put("synchronisationTime", Instant.now().getEpochSecond());
     }
 
     /** A node takes over a tree that lacks some of its changes; 0 for none. */
     synchronized void overwritten(int node, long count) {
         if (count > 0) {
-            overwritten.put(node, new Overwritten(count, seconds()));
+            overwritten.put(node, new Overwritten(count, Instant.now().getEpochSecond()));
         }
     }
 
@@ -84,7 +85,7 @@ final class FileGroupStatus {
         areTreesEqual = isEqual;
         verificationCount++;
         left = GroupMember.nodeIds(gone);
-        details.put("verificationTime", seconds());
+        details.put("verificationTime", Instant.now().getEpochSecond());
         if (isEqual) {
             LOG.info("verification asked for by node {}: equal", asker.nodeText());
         } else if (!gone.isEmpty()) {
@@ -97,9 +98,5 @@ final class FileGroupStatus {
                             + " is taken over",
                     asker.nodeText());
         }
-    }
-
-    private static long seconds() {
-        return System.currentTimeMillis() / 1000;
     }
 }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Author;
@@ -71,7 +72,7 @@ final class FollowedTree {
         if (mutation.isEmpty()) {
             return Outcome.refused(Refusal.INVALID);
         }
-        Applier applier = next -> append(node, seconds, by, next);
+        Function<Mutation, Outcome> applier = next -> append(node, seconds, by, next);
         if (mutation.get() instanceof Mutation.Rename rename) {
             return rename(applier, rename);
         }
@@ -80,11 +81,7 @@ final class FollowedTree {
                 : applier.apply(mutation.get());
     }
 
-    private interface Applier {
-        Outcome apply(Mutation mutation);
-    }
-
-    private Outcome rename(Applier applier, Mutation.Rename rename) {
+    private Outcome rename(Function<Mutation, Outcome> applier, Mutation.Rename rename) {
         long taken = tree.targetRemovedBy(rename);
         Outcome outcome = applier.apply(rename);
         if (taken != 0 && !outcome.isDone()) {
@@ -100,7 +97,8 @@ final class FollowedTree {
     }
 
     // In pmxcfs a write without bytes can give an empty file a size, but no content.
-    private Outcome write(Applier applier, FileChange write, Mutation mutation) {
+    private Outcome write(
+            Function<Mutation, Outcome> applier, FileChange write, Mutation mutation) {
         Location at = ChangeMutations.location(write.path()).orElseThrow();
         long inode = tree.find(at);
         boolean hasData = write.data().length > 0;

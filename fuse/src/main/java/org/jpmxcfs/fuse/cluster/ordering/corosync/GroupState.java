@@ -237,7 +237,7 @@ final class GroupState {
         return tree.find(SwitchoverFiles.REQUEST) != null || tree.isSealed();
     }
 
-    private static boolean hasEntries(Tree tree, Attributes entry) {
+    static boolean hasEntries(Tree tree, Attributes entry) {
         return entry.isDirectory() && !tree.list(entry.inode()).isEmpty();
     }
 

@@ -78,12 +78,10 @@ record RequestTranslator(Tree tree) {
             return Refusal.INVALID;
         }
         Attributes target = tree.find(mutation.to());
-        boolean isFull = hasEntries(source) || (target != null && hasEntries(target));
+        boolean isFull =
+                GroupState.hasEntries(tree, source)
+                        || (target != null && GroupState.hasEntries(tree, target));
         return isFull ? Refusal.NOT_EMPTY : null;
-    }
-
-    private boolean hasEntries(Attributes entry) {
-        return entry.isDirectory() && !tree.list(entry.inode()).isEmpty();
     }
 
     // A time of 0 asks for an unlock; the lowest node decides, and the caller gets EACCES.

@@ -106,8 +106,8 @@ final class ChangeAuthors implements AutoCloseable {
         if (process != ProcessHandle.current().pid()) {
             String path = Names.ofText(mountPoint.relativize(file).toString());
             Author author = processes.of(process, path);
-            Author by =
-                    author.apiUser().isEmpty() ? withUser(author, nodeName, now(), path) : author;
+            long now = System.currentTimeMillis() / 1000;
+            Author by = author.apiUser().isEmpty() ? withUser(author, nodeName, now, path) : author;
             expect(path, by);
             // The kernel gives the present name. That of a file which replaces another one has
             // been this until a moment ago.
@@ -206,16 +206,11 @@ final class ChangeAuthors implements AutoCloseable {
                 requests.putIfAbsent(said.user(), said.text());
             }
         }
-        return requests.size() == 1
-                ? requests.entrySet().stream()
-                        .map(one -> author.workingFor(one.getKey(), one.getValue()))
-                        .findFirst()
-                        .get()
-                : author;
-    }
-
-    private static long now() {
-        return System.currentTimeMillis() / 1000;
+        if (requests.size() != 1) {
+            return author;
+        }
+        String user = requests.keySet().iterator().next();
+        return author.workingFor(user, requests.get(user));
     }
 
     @Override
