@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -108,16 +109,21 @@ public final class DataDirLock implements AutoCloseable {
         if (e instanceof UserException known) {
             return known;
         }
-        String reason = FailureText.of(e);
+        String remedy =
+                e instanceof AccessDeniedException
+                        ? "run it as root, or choose another --data-dir"
+                        : "check the path and its permissions";
+        return new UserException(
+                "%s: data directory cannot be used (%s); %s".formatted(data, reason(e), remedy));
+    }
+
+    private static String reason(IOException e) {
         if (e instanceof FileAlreadyExistsException there) {
             // That something exists is known without the disk.
             boolean isFile = Files.isRegularFile(Path.of(there.getFile()));
-            reason = isFile ? "it is a file" : "its disk fails: see 'dmesg'";
+            return isFile ? "it is a file" : "its disk fails: see 'dmesg'";
         }
-        String remedy = e instanceof AccessDeniedException ? "run it as root" : "correct that";
-        return new UserException(
-                "%s: data directory cannot be used (%s); %s, or choose another --data-dir"
-                        .formatted(data, reason, remedy));
+        return e instanceof NoSuchFileException ? "it cannot be made there" : FailureText.of(e);
     }
 
     /** Whether both files still exist, so that other processes see the lock. */

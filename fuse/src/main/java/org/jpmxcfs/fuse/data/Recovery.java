@@ -3,7 +3,9 @@ package org.jpmxcfs.fuse.data;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -631,9 +633,14 @@ public final class Recovery {
             forgetLostJournal(store);
         }
         if (store.position().treeVersion() > SqliteStore.UNTOUCHED_VERSION) {
+            Instant changed =
+                    Instant.ofEpochSecond(DatabasePosition.changedAtSeconds(store.file()));
             notices.accept(
-                    "There is no journal beside %s. It is taken as it is, at version %d; what may have happened later is not in it."
-                            .formatted(store.file(), store.position().treeVersion()));
+                    "There is no journal beside %s. It is taken as it is, with the tree as of %tF %<tT (version %d); what may have happened later is not in it."
+                            .formatted(
+                                    store.file(),
+                                    changed.atZone(ZoneId.systemDefault()),
+                                    store.position().treeVersion()));
         }
     }
 

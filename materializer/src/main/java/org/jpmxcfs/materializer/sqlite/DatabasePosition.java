@@ -48,6 +48,13 @@ public record DatabasePosition(
         return of(file).map(DatabasePosition::appliedIndex).orElse(0L);
     }
 
+    /** Time of the last change of the tree, in seconds since 1970. */
+    public static long changedAtSeconds(Path file) throws StoreException {
+        return SqliteConnections.read(
+                file,
+                connection -> Schema.number(connection, "SELECT mtime FROM tree WHERE inode = 0"));
+    }
+
     /** Whether the entries of this journal continue the state. */
     public boolean follows(UUID journal) {
         return journalId.filter(journal::equals).isPresent();
