@@ -49,6 +49,7 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
         ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal());
         try {
             Path index = HistoryIndex.in(data.journal());
+            HistoryIndex.newest(index, journal.id(), journal::searchEndFrom);
             EntrySource entries = choice.of(journal);
             return new OpenPast(journal, Timeline.open(entries, journal.id(), data.base(), index));
         } catch (IOException | RuntimeException e) {

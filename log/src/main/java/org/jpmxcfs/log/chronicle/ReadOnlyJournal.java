@@ -94,6 +94,19 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
         return committedIndex;
     }
 
+    /**
+     * Starts the next search for the journal's end at a committed entry, if it is still there.
+     * Searching a full segment from its beginning takes more than 100 ms.
+     */
+    public void searchEndFrom(long index, RecordPosition position) {
+        if (segments.holds(index, position)
+                && position.segment() == segments.newest().start().number()) {
+            seenIndex = index;
+            seenAt = position;
+            committedIndex = Math.max(committedIndex, index);
+        }
+    }
+
     @Override
     public boolean holds(long index, RecordPosition position) {
         return segments.holds(index, position);

@@ -103,6 +103,40 @@ class SnapshotTest {
     }
 
     @Test
+    void shouldFindTheEndFromAnEntryThatIsKnown() throws Exception {
+        try (ChronicleJournal journal = open()) {
+            // given
+            Samples.append(journal, 500);
+            journal.saveCommitted(500);
+            RecordPosition known = placeOf(500);
+            Samples.append(journal, 100);
+            try (ReadOnlyJournal seen = ReadOnlyJournal.open(directory)) {
+                // when
+                seen.searchEndFrom(500, known);
+                // then
+                assertEquals(600, seen.lastIndex());
+                assertEquals(500, seen.committedIndex());
+                Samples.append(journal, 5);
+                assertEquals(605, seen.lastIndex());
+            }
+            try (ReadOnlyJournal seen = ReadOnlyJournal.open(directory)) {
+                // when it is not there any more
+                seen.searchEndFrom(500, new RecordPosition(known.segment() + 1, known.offset()));
+                // then
+                assertEquals(605, seen.lastIndex());
+            }
+        }
+    }
+
+    private RecordPosition placeOf(long index) throws JournalException {
+        try (ReadOnlyJournal seen = ReadOnlyJournal.open(directory);
+                JournalReader reader = seen.snapshot().reader(index, null)) {
+            reader.next();
+            return reader.position();
+        }
+    }
+
+    @Test
     void shouldEndWhereTheJournalEndedWhenItWasTaken() throws Exception {
         try (ChronicleJournal journal = open()) {
             // given

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.EntrySource;
@@ -103,6 +104,20 @@ public final class HistoryIndex {
             usedParts.remove(before);
         }
         parts.add(next);
+    }
+
+    /**
+     * Passes on the newest indexed entry, if there is one. Its position helps to find the end of
+     * the journal; the receiver must check it.
+     */
+    public static void newest(
+            Path directory, UUID journalId, BiConsumer<Long, RecordPosition> receiver) {
+        List<Path> files = files(directory, PARTS);
+        List<IndexPart> parts =
+                files.isEmpty() ? List.of() : parts(files.get(files.size() - 1), journalId);
+        if (!parts.isEmpty() && last(parts).isIntact()) {
+            receiver.accept(last(parts).lastIndex(), last(parts).end());
+        }
     }
 
     /** The files with this ending, in the order of their entries. */

@@ -481,6 +481,7 @@ class HistoryIndexTest {
 
     private Timeline past(ReadOnlyJournal from) throws IOException {
         Path index = HistoryIndex.in(dir.resolve("journal"));
+        HistoryIndex.newest(index, from.id(), from::searchEndFrom);
         return Timeline.open(from.snapshot(), from.id(), base, index);
     }
 
