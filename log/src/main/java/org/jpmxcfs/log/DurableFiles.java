@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -87,14 +86,12 @@ public final class DurableFiles {
     /** Syncs a directory with everything below it. */
     public static void syncAll(Path root) throws IOException {
         List<Path> found;
-        try (Stream<Path> all = Files.walk(root)) {
-            found =
-                    all.filter(
-                                    file ->
-                                            Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                                                    || Files.isDirectory(
-                                                            file, LinkOption.NOFOLLOW_LINKS))
-                            .toList();
+        try (Stream<Path> all =
+                Files.find(
+                        root,
+                        Integer.MAX_VALUE,
+                        (file, is) -> is.isRegularFile() || is.isDirectory())) {
+            found = all.toList();
         }
         for (Path file : found) {
             sync(file);

@@ -555,19 +555,16 @@ public final class Materializer implements AutoCloseable {
     public void close() throws IOException {
         synchronized (stateLock) {
             flushing.stop();
-            flushAndClose(store());
-        }
-    }
-
-    private void flushAndClose(SqliteStore store) throws IOException {
-        try (store) {
-            flush();
-        } catch (StoreException e) {
-            throw new StoreException(
-                    e.reason(),
-                    e.getMessage()
-                            + "; the journal holds what is not in the database, and the next start stores it",
-                    e);
+            SqliteStore store = store();
+            try (store) {
+                flush();
+            } catch (StoreException e) {
+                throw new StoreException(
+                        e.reason(),
+                        e.getMessage()
+                                + "; the journal holds what is not in the database, and the next start stores it",
+                        e);
+            }
         }
     }
 }

@@ -21,10 +21,8 @@ public final class MovedHistory {
     public static void ofObserver(DataDirectory data) throws IOException {
         if (data.equals(DataDirectory.OF_SYSTEM) && isWanted(DataDirectory.OBSERVED, data)) {
             DataDirLock lock = lockObserver();
-            try {
+            try (lock) {
                 move(DataDirectory.OBSERVED, data);
-            } finally {
-                lock.close();
             }
         }
     }

@@ -200,6 +200,10 @@ public record NodeRecord(
         Path root = data.path();
         List<Move> next = new ArrayList<>(moves);
         next.add(new Move(root.relativize(from).toString(), root.relativize(to).toString()));
+        return withMoves(next);
+    }
+
+    private NodeRecord withMoves(List<Move> next) {
         return new NodeRecord(VERSION, state, hasChangedEngine, adoption, renaming, next);
     }
 
@@ -251,15 +255,7 @@ public record NodeRecord(
             for (Move move : now.moves) {
                 move(data, data.path().resolve(move.from), data.path().resolve(move.to));
             }
-            now =
-                    new NodeRecord(
-                                    VERSION,
-                                    now.state,
-                                    now.hasChangedEngine,
-                                    now.adoption,
-                                    now.renaming,
-                                    List.of())
-                            .withOwnTree(data);
+            now = now.withMoves(List.of()).withOwnTree(data);
         }
         now.store(data);
         now.renewFilesOfEarlierVersions(data);

@@ -82,7 +82,7 @@ public final class ChronicleJournal implements Journal {
         Path directory = config.directory();
         JournalDirectory.createDirectory(directory);
         JournalDirectory.deleteLeftOvers(directory);
-        JournalScan found = JournalScan.of(directory, config.coveredIndex(), config.bootId());
+        JournalScan found = JournalScan.of(config);
         if (found.damage != null) {
             throw new JournalException(
                     Reason.DAMAGED, found.damage.sentence() + "; run 'jpmxcfs journal verify'");
@@ -132,8 +132,7 @@ public final class ChronicleJournal implements Journal {
 
     /** Checks what is stored; the latest appends of an active writer may be missed. */
     public static JournalSummary summarize(JournalConfig config) throws JournalException {
-        return JournalSummary.of(
-                JournalScan.of(config.directory(), config.coveredIndex(), config.bootId()));
+        return JournalSummary.of(JournalScan.of(config));
     }
 
     /** Keeps the good part of a damaged journal. The damaged files get other names. */

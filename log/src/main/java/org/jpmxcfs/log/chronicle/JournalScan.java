@@ -55,9 +55,9 @@ final class JournalScan {
         this.repaired = Files.exists(directory.resolve(JournalDirectory.REPAIRED));
     }
 
-    static JournalScan of(Path directory, long coveredIndex, String bootId)
-            throws JournalException {
-        JournalScan scan = new JournalScan(directory, coveredIndex, bootId);
+    static JournalScan of(JournalConfig config) throws JournalException {
+        Path directory = config.directory();
+        JournalScan scan = new JournalScan(directory, config.coveredIndex(), config.bootId());
         try {
             scan.run();
         } catch (IOException e) {
@@ -147,12 +147,11 @@ final class JournalScan {
         records.hasBegun = false;
         SegmentScan.Found found = SegmentScan.walk(file, records);
         newest = found;
-        if (found.end() == SegmentScan.End.STOPPED) {
-            recordDamage(Damage.Kind.ORDER, file, records.refusedIndex);
-        } else if (found.end() == SegmentScan.End.BROKEN) {
-            recordDamage(Damage.Kind.CHECKSUM, file, found.newestIndexAfter());
-        } else if (found.end() == SegmentScan.End.HOLE) {
-            recordDamage(Damage.Kind.HOLE, file, found.newestIndexAfter());
+        switch (found.end()) {
+            case STOPPED -> recordDamage(Damage.Kind.ORDER, file, records.refusedIndex);
+            case BROKEN -> recordDamage(Damage.Kind.CHECKSUM, file, found.newestIndexAfter());
+            case HOLE -> recordDamage(Damage.Kind.HOLE, file, found.newestIndexAfter());
+            case CLOSED, OPEN, TORN -> {}
         }
     }
 

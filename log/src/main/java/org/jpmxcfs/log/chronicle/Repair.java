@@ -47,7 +47,7 @@ final class Repair {
         List<Path> aside = new ArrayList<>();
         int filesMax = JournalDirectory.list(directory).size();
         for (int round = 0; round < filesMax; round++) {
-            JournalScan found = JournalScan.of(directory, config.coveredIndex(), config.bootId());
+            JournalScan found = JournalScan.of(config);
             if (found.damage == null) {
                 break;
             }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -108,8 +109,7 @@ final class SegmentStarts {
             all.putInt(segment.cycle()).putLong(file.length()).putLong(file.lastModified());
             all.putInt(length).put(record.limit(length));
         }
-        byte[] bytes = new byte[all.flip().limit()];
-        all.get(bytes);
+        byte[] bytes = Arrays.copyOf(all.array(), all.position());
         try {
             DurableFiles.replace(directory.resolve(FILE), bytes, FileTree.OWNER_FILE);
         } catch (IOException e) {

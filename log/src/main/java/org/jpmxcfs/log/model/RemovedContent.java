@@ -56,26 +56,6 @@ public final class RemovedContent {
         if (content.length == 0 || isAll(content)) {
             return entry;
         }
-        byte[] removed = ofSize(content.length);
-        if (entry.mutation() instanceof Mutation.Write write) {
-            return with(entry, new Mutation.Write(write.at(), write.offset(), removed));
-        }
-        return entry.mutation() instanceof Transfer.Row row
-                ? with(
-                        entry,
-                        new Transfer.Row(
-                                row.inode(),
-                                row.parent(),
-                                row.version(),
-                                row.writer(),
-                                row.mtime(),
-                                row.directory(),
-                                row.name(),
-                                removed))
-                : with(entry, new Transfer.Committed(removed));
-    }
-
-    private static Entry with(Entry entry, Mutation mutation) {
         return new Entry(
                 entry.index(),
                 entry.term(),
@@ -83,6 +63,24 @@ public final class RemovedContent {
                 entry.requestId(),
                 entry.timeMillis(),
                 entry.by(),
-                mutation);
+                withContent(entry.mutation(), ofSize(content.length)));
+    }
+
+    private static Mutation withContent(Mutation mutation, byte[] content) {
+        if (mutation instanceof Mutation.Write write) {
+            return new Mutation.Write(write.at(), write.offset(), content);
+        }
+        if (mutation instanceof Transfer.Row row) {
+            return new Transfer.Row(
+                    row.inode(),
+                    row.parent(),
+                    row.version(),
+                    row.writer(),
+                    row.mtime(),
+                    row.directory(),
+                    row.name(),
+                    content);
+        }
+        return new Transfer.Committed(content);
     }
 }

@@ -11,12 +11,7 @@ import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
  * Prepares a file to be opened as our database: creates a missing one, adds our tables to one of
  * pmxcfs, and refuses one that cannot be trusted, without changing it.
  */
-final class DatabaseOpening {
-    private final Path file;
-
-    DatabaseOpening(Path file) {
-        this.file = file;
-    }
+record DatabaseOpening(Path file) {
 
     /** Creates or checks the file, and returns its state. */
     DatabasePosition prepare() throws StoreException {

@@ -99,7 +99,7 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
                         statement.executeQuery(StoredRow.SELECT_ALL_WITH_CONTENT_AND_SUM)) {
             while (rows.next()) {
                 StoredRow row = StoredRow.of(rows);
-                long actual = RowSum.of(sum.attributes(row), sum.content(StoredRow.content(rows)));
+                long actual = sum.of(row, StoredRow.content(rows));
                 long written = rows.getLong(10);
                 if (rows.wasNull()) {
                     return Kind.EDITED;

@@ -19,8 +19,8 @@ final class RowSum {
 
     private final CRC32C crc = new CRC32C();
 
-    static long of(long attributesSum, long contentSum) {
-        return attributesSum << Integer.SIZE | contentSum;
+    long of(StoredRow row, byte[] content) {
+        return attributes(row) << Integer.SIZE | content(content);
     }
 
     /**

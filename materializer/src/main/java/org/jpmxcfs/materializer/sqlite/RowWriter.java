@@ -202,7 +202,7 @@ final class RowWriter implements AutoCloseable {
                 row.type(),
                 row.name(),
                 data);
-        add(PUT_SUM, row.inode(), RowSum.of(sum.attributes(row), sum.content(data)));
+        add(PUT_SUM, row.inode(), sum.of(row, data));
     }
 
     private void putAttributes(StoredRow row) throws SQLException {

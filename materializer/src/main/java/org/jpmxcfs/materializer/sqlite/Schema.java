@@ -125,9 +125,8 @@ final class Schema {
                     StoredRow.SELECT_ALL_WITH_CONTENT,
                     rows -> {
                         StoredRow row = StoredRow.of(rows);
-                        byte[] content = StoredRow.content(rows);
                         insert.setLong(1, row.inode());
-                        insert.setLong(2, RowSum.of(sum.attributes(row), sum.content(content)));
+                        insert.setLong(2, sum.of(row, StoredRow.content(rows)));
                         insert.executeUpdate();
                     });
         }

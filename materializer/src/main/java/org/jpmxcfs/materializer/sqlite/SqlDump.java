@@ -34,8 +34,6 @@ public final class SqlDump {
                 Reader sql = new InputStreamReader(new GZIPInputStream(file), UTF_8)) {
             Iterator<String> lines = new BufferedReader(sql).lines().iterator();
             SqliteConnections.change(target, connection -> restore(dump, lines, connection));
-        } catch (StoreException known) {
-            throw known;
         } catch (UncheckedIOException e) {
             throw StoreException.of(dump, e.getCause());
         } catch (IOException e) {

@@ -28,22 +28,16 @@ import org.jpmxcfs.log.util.UserException;
  * Files of the tree as any program reaches them, through the mount. Nothing can be changed for a
  * moment after a cluster has lost its leader: these wait for the next one.
  */
-public final class MountedFiles implements SharedFiles {
+public record MountedFiles(Path mountPoint) implements SharedFiles {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final Set<String> COMPUTED =
             Set.of(".version", ".members", ".vmlist", ".clusterlog", ".rrd", ".debug");
 
-    private final Path mountPoint;
-
     @FunctionalInterface
     private interface Access<T> {
         T make() throws IOException;
-    }
-
-    public MountedFiles(Path mountPoint) {
-        this.mountPoint = mountPoint;
     }
 
     @Override
