@@ -223,8 +223,11 @@ class TouchedDatabaseTest {
         FileTime time = Files.getLastModifiedTime(database);
         String bytes = Files.readString(database, StandardCharsets.ISO_8859_1);
         try (RandomAccessFile file = new RandomAccessFile(database.toFile(), "rw")) {
-            file.seek(bytes.indexOf(text));
-            file.write(text.charAt(0) ^ 1);
+            // Unused space may hold an older copy of the row.
+            for (int at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) {
+                file.seek(at);
+                file.write(text.charAt(0) ^ 1);
+            }
         }
         Files.setLastModifiedTime(database, time);
     }
