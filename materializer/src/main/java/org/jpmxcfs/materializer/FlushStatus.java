@@ -5,7 +5,6 @@ import java.util.Optional;
 /**
  * How far the database is behind the journal, as of one moment.
  *
- * @param appliedIndex index of the last entry that readers see; 0 for none
  * @param flushedIndex index of the last entry that the database holds; never above the applied one
  * @param lagMillis age of the oldest change that is not in the database; 0 when all are
  * @param isWhole whether {@code config.db} alone holds all that readers see
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param lastError why the last attempt failed; empty once one has succeeded again
  */
 public record FlushStatus(
-        long appliedIndex,
         long flushedIndex,
         long pendingBytes,
         long lagMillis,

@@ -229,7 +229,6 @@ public final class Materializer implements AutoCloseable {
             long appliedIndex = tree().appliedIndex();
             long flushedIndex = flushedIndex();
             return new FlushStatus(
-                    appliedIndex,
                     flushedIndex,
                     tree().pendingBytes(),
                     schedule.lagMillis(),

@@ -19,34 +19,6 @@ public sealed interface Mutation
                 Mutation.MembersChanged,
                 Mutation.VerificationAsked,
                 Transfer {
-    default <R> R accept(Handler<R> handler) {
-        if (this instanceof Create create) {
-            return handler.create(create);
-        } else if (this instanceof MakeDirectory made) {
-            return handler.makeDirectory(made);
-        } else if (this instanceof Write write) {
-            return handler.write(write);
-        } else if (this instanceof Truncate truncate) {
-            return handler.truncate(truncate);
-        } else if (this instanceof Rename rename) {
-            return handler.rename(rename);
-        } else if (this instanceof Delete delete) {
-            return handler.delete(delete);
-        } else if (this instanceof SetMtime set) {
-            return handler.setMtime(set);
-        } else if (this instanceof Unlock unlock) {
-            return handler.unlock(unlock);
-        } else if (this instanceof LogMessage message) {
-            return handler.logMessage(message);
-        } else if (this instanceof TermOpened opened) {
-            return handler.termOpened(opened);
-        } else if (this instanceof MembersChanged changed) {
-            return handler.membersChanged(changed);
-        } else if (this instanceof VerificationAsked asked) {
-            return handler.verificationAsked(asked);
-        }
-        return handler.transfer((Transfer) this);
-    }
 
     /** The file or directory that it changes; null unless it is exactly one. */
     default Location at() {
@@ -170,33 +142,4 @@ public sealed interface Mutation
 
     /** Asks every node for the digest of its state as of this entry. Changes nothing. */
     record VerificationAsked() implements Mutation {}
-
-    /** One method for each kind: a new one does not compile until it is handled. */
-    interface Handler<R> {
-        R create(Create mutation);
-
-        R makeDirectory(MakeDirectory mutation);
-
-        R write(Write mutation);
-
-        R truncate(Truncate mutation);
-
-        R rename(Rename mutation);
-
-        R delete(Delete mutation);
-
-        R setMtime(SetMtime mutation);
-
-        R unlock(Unlock mutation);
-
-        R logMessage(LogMessage mutation);
-
-        R termOpened(TermOpened mutation);
-
-        R membersChanged(MembersChanged mutation);
-
-        R verificationAsked(VerificationAsked mutation);
-
-        R transfer(Transfer part);
-    }
 }

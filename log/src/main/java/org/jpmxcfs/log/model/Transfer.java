@@ -117,28 +117,4 @@ public sealed interface Transfer extends Mutation {
             return Arrays.hashCode(digest);
         }
     }
-
-    interface Handler<R> extends Mutation.Handler<R> {
-        @Override
-        default R transfer(Transfer part) {
-            if (part instanceof Begun begun) {
-                return begun(begun);
-            } else if (part instanceof CommonVersion common) {
-                return commonVersion(common);
-            } else if (part instanceof Row row) {
-                return row(row);
-            }
-            return part instanceof Dropped dropped ? dropped(dropped) : committed((Committed) part);
-        }
-
-        R begun(Begun part);
-
-        R commonVersion(CommonVersion part);
-
-        R row(Row part);
-
-        R dropped(Dropped part);
-
-        R committed(Committed part);
-    }
 }

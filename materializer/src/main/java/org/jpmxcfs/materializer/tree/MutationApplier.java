@@ -18,7 +18,7 @@ import org.jpmxcfs.materializer.tree.Nodes.Place;
  * nothing that is stored. The rules are those of pmxcfs, so that both refuse the same mutations.
  * SPEC "Mutations". Writer only.
  */
-final class MutationApplier implements Transfer.Handler<Outcome> {
+final class MutationApplier {
     private final Nodes nodes;
     private final ContentCache contents;
     private final Views views;
@@ -42,20 +42,35 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
 
     Outcome apply(Entry next) {
         entry = next;
-        return next.mutation().accept(this);
+        Mutation mutation = next.mutation();
+        if (mutation instanceof Mutation.Create create) {
+            return add(create.at(), NodeType.FILE);
+        } else if (mutation instanceof Mutation.MakeDirectory made) {
+            return add(made.at(), NodeType.DIRECTORY);
+        } else if (mutation instanceof Mutation.Write write) {
+            return write(write);
+        } else if (mutation instanceof Mutation.Truncate truncate) {
+            return truncate(truncate);
+        } else if (mutation instanceof Mutation.Rename rename) {
+            return rename(rename);
+        } else if (mutation instanceof Mutation.Delete delete) {
+            return delete(delete);
+        } else if (mutation instanceof Mutation.SetMtime set) {
+            return setMtime(set);
+        } else if (mutation instanceof Mutation.Unlock unlock) {
+            return unlock(unlock);
+        } else if (mutation instanceof Mutation.LogMessage message) {
+            pending.logged(views.clusterLog().append(entry, message));
+            return Outcome.done();
+        }
+        boolean isWithoutEffect =
+                mutation instanceof Mutation.TermOpened
+                        || mutation instanceof Mutation.MembersChanged
+                        || mutation instanceof Mutation.VerificationAsked;
+        return isWithoutEffect ? Outcome.done() : transfer((Transfer) mutation);
     }
 
     // --- files and directories -------------------------------------------------------------------
-
-    @Override
-    public Outcome create(Mutation.Create mutation) {
-        return add(mutation.at(), NodeType.FILE);
-    }
-
-    @Override
-    public Outcome makeDirectory(Mutation.MakeDirectory mutation) {
-        return add(mutation.at(), NodeType.DIRECTORY);
-    }
 
     private Outcome add(Location at, NodeType type) {
         Place place = nodes.place(at);
@@ -92,8 +107,7 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
         return isTooMuch ? Refusal.NO_SPACE : null;
     }
 
-    @Override
-    public Outcome write(Mutation.Write mutation) {
+    private Outcome write(Mutation.Write mutation) {
         byte[] data = mutation.data();
         if (data.length > Limits.FILE_BYTES_MAX
                 || mutation.offset() > Limits.FILE_BYTES_MAX - data.length) {
@@ -114,8 +128,7 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
         return Outcome.written(data.length);
     }
 
-    @Override
-    public Outcome truncate(Mutation.Truncate mutation) {
+    private Outcome truncate(Mutation.Truncate mutation) {
         if (mutation.size() > Limits.FILE_BYTES_MAX) {
             return Outcome.refused(Refusal.FILE_TOO_LARGE);
         }
@@ -168,8 +181,7 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
         listeners.forEach(listener -> listener.changed(node.attributes));
     }
 
-    @Override
-    public Outcome rename(Mutation.Rename mutation) {
+    private Outcome rename(Mutation.Rename mutation) {
         TreeNode node = nodes.find(mutation.from());
         if (node == null) {
             return Outcome.refused(nodes.whyAbsent(mutation.from()));
@@ -243,14 +255,12 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
                 });
     }
 
-    @Override
-    public Outcome delete(Mutation.Delete mutation) {
+    private Outcome delete(Mutation.Delete mutation) {
         TreeNode node = nodes.find(mutation.at());
         return node == null ? Outcome.refused(nodes.whyAbsent(mutation.at())) : deleteIfEmpty(node);
     }
 
-    @Override
-    public Outcome unlock(Mutation.Unlock mutation) {
+    private Outcome unlock(Mutation.Unlock mutation) {
         TreeNode node = nodes.find(mutation.at());
         if (node == null) {
             return Outcome.refused(nodes.whyAbsent(mutation.at()));
@@ -290,8 +300,7 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
                 });
     }
 
-    @Override
-    public Outcome setMtime(Mutation.SetMtime mutation) {
+    private Outcome setMtime(Mutation.SetMtime mutation) {
         TreeNode node = nodes.find(mutation.at());
         if (node == null) {
             return Outcome.refused(nodes.whyAbsent(mutation.at()));
@@ -344,65 +353,26 @@ final class MutationApplier implements Transfer.Handler<Outcome> {
         return a.guest() != null && a.guest().id() == b.guest().id();
     }
 
-    // --- entries without effect on the tree ------------------------------------------------------
-
-    @Override
-    public Outcome logMessage(Mutation.LogMessage mutation) {
-        pending.logged(views.clusterLog().append(entry, mutation));
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome termOpened(Mutation.TermOpened mutation) {
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome membersChanged(Mutation.MembersChanged mutation) {
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome verificationAsked(Mutation.VerificationAsked mutation) {
-        return Outcome.done();
-    }
-
     // --- transfers: readers see them at their commit, which replaces the whole tree --------------
 
-    @Override
-    public Outcome begun(Transfer.Begun part) {
-        openTransfer = new OpenTransfer(part);
+    private Outcome transfer(Transfer part) {
+        if (part instanceof Transfer.Begun begun) {
+            openTransfer = new OpenTransfer(begun);
+        } else if (openTransfer == null) {
+            return Outcome.refused(Refusal.INVALID);
+        } else if (part instanceof Transfer.CommonVersion common) {
+            openTransfer.setCommonVersion(common.version());
+        } else if (part instanceof Transfer.Row row) {
+            openTransfer.put(row);
+        } else if (part instanceof Transfer.Dropped dropped) {
+            openTransfer.drop(dropped.inodes());
+        } else {
+            return commit((Transfer.Committed) part);
+        }
         return Outcome.done();
     }
 
-    @Override
-    public Outcome commonVersion(Transfer.CommonVersion part) {
-        return addPart(() -> openTransfer.setCommonVersion(part.version()));
-    }
-
-    @Override
-    public Outcome row(Transfer.Row part) {
-        return addPart(() -> openTransfer.put(part));
-    }
-
-    @Override
-    public Outcome dropped(Transfer.Dropped part) {
-        return addPart(() -> openTransfer.drop(part.inodes()));
-    }
-
-    private Outcome addPart(Runnable part) {
-        if (openTransfer == null) {
-            return Outcome.refused(Refusal.INVALID);
-        }
-        part.run();
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome committed(Transfer.Committed part) {
-        if (openTransfer == null) {
-            return Outcome.refused(Refusal.INVALID);
-        }
+    private Outcome commit(Transfer.Committed part) {
         TransferredTree next = new TransferredTree(nodes, openTransfer);
         openTransfer = null;
         // The digest was removed with a content that it covered.

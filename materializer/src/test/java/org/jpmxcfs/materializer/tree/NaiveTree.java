@@ -23,7 +23,7 @@ import org.jpmxcfs.log.model.Transfer;
  * The rules in the simplest form, as a reference for the tree: a map of paths, copies of whole
  * arrays, and a scan for every query.
  */
-final class NaiveTree implements Mutation.Handler<Outcome> {
+final class NaiveTree {
     /** An entry of the map. */
     static final class Item {
         long inode;
@@ -42,21 +42,28 @@ final class NaiveTree implements Mutation.Handler<Outcome> {
 
     Outcome apply(Entry next) {
         entry = next;
-        return next.mutation().accept(this);
+        Mutation m = next.mutation();
+        if (m instanceof Mutation.Create || m instanceof Mutation.MakeDirectory) {
+            return add(m.at(), m instanceof Mutation.MakeDirectory);
+        } else if (m instanceof Mutation.Write write) {
+            return write(write);
+        } else if (m instanceof Mutation.Truncate truncate) {
+            return truncate(truncate);
+        } else if (m instanceof Mutation.Rename rename) {
+            return rename(rename);
+        } else if (m instanceof Mutation.Delete delete) {
+            return delete(delete);
+        } else if (m instanceof Mutation.SetMtime set) {
+            return setMtime(set);
+        } else if (m instanceof Mutation.Unlock unlock) {
+            return unlock(unlock);
+        } else if (m instanceof Transfer) {
+            throw new AssertionError("compared with a tree that was loaded, in TransferTest");
+        }
+        return Outcome.done();
     }
 
-    @Override
-    public Outcome create(Mutation.Create m) {
-        return add(m.at(), false);
-    }
-
-    @Override
-    public Outcome makeDirectory(Mutation.MakeDirectory m) {
-        return add(m.at(), true);
-    }
-
-    @Override
-    public Outcome write(Mutation.Write m) {
+    private Outcome write(Mutation.Write m) {
         long end = m.offset() + m.data().length;
         if (end > 1 << 20 || end < 0) {
             return Outcome.refused(Refusal.FILE_TOO_LARGE);
@@ -73,8 +80,7 @@ final class NaiveTree implements Mutation.Handler<Outcome> {
         return Outcome.written(m.data().length);
     }
 
-    @Override
-    public Outcome truncate(Mutation.Truncate m) {
+    private Outcome truncate(Mutation.Truncate m) {
         if (m.size() > 1 << 20) {
             return Outcome.refused(Refusal.FILE_TOO_LARGE);
         }
@@ -88,8 +94,7 @@ final class NaiveTree implements Mutation.Handler<Outcome> {
         return Outcome.done();
     }
 
-    @Override
-    public Outcome rename(Mutation.Rename m) {
+    private Outcome rename(Mutation.Rename m) {
         Refusal absent = absent(m.from());
         if (absent != null) {
             return Outcome.refused(absent);
@@ -125,14 +130,12 @@ final class NaiveTree implements Mutation.Handler<Outcome> {
         return hasChildren(from) || hasChildren(to) ? Refusal.NOT_EMPTY : null;
     }
 
-    @Override
-    public Outcome delete(Mutation.Delete m) {
+    private Outcome delete(Mutation.Delete m) {
         Refusal absent = absent(m.at());
         return absent != null ? Outcome.refused(absent) : remove(path(m.at()));
     }
 
-    @Override
-    public Outcome setMtime(Mutation.SetMtime m) {
+    private Outcome setMtime(Mutation.SetMtime m) {
         Refusal absent = absent(m.at());
         if (absent != null) {
             return Outcome.refused(absent);
@@ -149,8 +152,7 @@ final class NaiveTree implements Mutation.Handler<Outcome> {
         return Outcome.done();
     }
 
-    @Override
-    public Outcome unlock(Mutation.Unlock m) {
+    private Outcome unlock(Mutation.Unlock m) {
         Refusal absent = absent(m.at());
         if (absent != null) {
             return Outcome.refused(absent);
@@ -161,31 +163,6 @@ final class NaiveTree implements Mutation.Handler<Outcome> {
                         && isLock(path, items.get(path))
                         && Arrays.equals(m.checksum(), sha256(bytesOf(path)));
         return matches ? remove(path) : Outcome.refused(Refusal.FORBIDDEN);
-    }
-
-    @Override
-    public Outcome logMessage(Mutation.LogMessage m) {
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome termOpened(Mutation.TermOpened m) {
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome verificationAsked(Mutation.VerificationAsked m) {
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome membersChanged(Mutation.MembersChanged m) {
-        return Outcome.done();
-    }
-
-    @Override
-    public Outcome transfer(Transfer part) {
-        throw new AssertionError("compared with a tree that was loaded, in TransferTest");
     }
 
     private Outcome add(Location at, boolean isDirectory) {
