@@ -105,7 +105,7 @@ final class BenchCluster implements AutoCloseable {
     }
 
     List<ClusterSequencer> sequencers() {
-        return nodes.stream().map(BenchNode::sequencer).toList();
+        return nodes.stream().map(node -> node.sequencer).toList();
     }
 
     ClusterSequencer leader() {
@@ -131,7 +131,7 @@ final class BenchCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         for (BenchNode node : nodes) {
-            if (!leads(node.sequencer())) {
+            if (!leads(node.sequencer)) {
                 node.close();
             }
         }
@@ -198,10 +198,6 @@ final class BenchCluster implements AutoCloseable {
                                                             "a benchmark takes no new members"))));
             sequencer.start(links, new ClusterListener() {});
             opened(sequencer);
-        }
-
-        ClusterSequencer sequencer() {
-            return sequencer;
         }
 
         long linkCount() {

@@ -20,31 +20,20 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  bench/run cluster-submit --nodes=1,3 --seconds=10"})
 public final class ClusterSubmitBenchmark implements Callable<Integer> {
-    @Option(
-            names = "--nodes",
-            split = ",",
-            defaultValue = "1,3,5,7",
-            description = "Sizes of clusters (default: 1,3,5,7).")
-    private List<Integer> sizes;
+    @Option(names = "--nodes", split = ",", description = "Sizes of clusters (default: 1,3,5,7).")
+    private List<Integer> sizes = List.of(1, 3, 5, 7);
 
     @Option(
             names = "--in-flight",
             split = ",",
-            defaultValue = "1,64",
             description = "Writes under way at a time (default: 1,64).")
-    private List<Integer> threadCounts;
+    private List<Integer> threadCounts = List.of(1, 64);
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            description = "Length of each measurement (default: 10).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Length of each measurement (default: 10).")
+    private int seconds = 10;
 
-    @Option(
-            names = "--warm-up",
-            defaultValue = "10",
-            description = "Seconds before each measurement (default: 10).")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", description = "Seconds before each measurement (default: 10).")
+    private int warmUpSeconds = 10;
 
     @Mixin private Table table;
 

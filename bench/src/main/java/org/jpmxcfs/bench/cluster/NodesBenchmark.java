@@ -30,11 +30,8 @@ public final class NodesBenchmark implements Callable<Integer> {
             description = "Sizes of clusters (default: 3 7 15 32).")
     private List<Integer> sizes;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            description = "Length of each measurement (default: 10).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Length of each measurement (default: 10).")
+    private int seconds = 10;
 
     @Mixin private CostGrowth growth;
     @Mixin private Table table;

@@ -77,19 +77,15 @@ final class SubmitLoad {
     private long[] write(int thread, long endNanos) {
         Sequencer target = targets.get(thread % targets.size());
         Mutation write = new Mutation.Write(at(thread), 0, new byte[BYTES]);
-        long[] latencies = new long[1024];
-        int count = 0;
+        LongStream.Builder latencies = LongStream.builder();
         long before = System.nanoTime();
         do {
             require(target.submit(write));
             long after = System.nanoTime();
-            if (count == latencies.length) {
-                latencies = Arrays.copyOf(latencies, 2 * count);
-            }
-            latencies[count++] = after - before;
+            latencies.add(after - before);
             before = after;
         } while (before - endNanos < 0);
-        return Arrays.copyOf(latencies, count);
+        return latencies.build().toArray();
     }
 
     private static Location at(int thread) {

@@ -83,10 +83,9 @@ public final class ScaleBenchmark implements Callable<Integer> {
         if (mounted != null) {
             return measure(mounted, process) ? 0 : 1;
         }
-        try (Scratch scratch = Scratch.make("scale")) {
-            try (Daemon daemon = program.start(scratch.directory(), List.of())) {
-                return measure(daemon.mountPoint(), Optional.of(daemon.process().pid())) ? 0 : 1;
-            }
+        try (Scratch scratch = Scratch.make("scale");
+                Daemon daemon = program.start(scratch.directory(), List.of())) {
+            return measure(daemon.mountPoint(), Optional.of(daemon.process().pid())) ? 0 : 1;
         }
     }
 

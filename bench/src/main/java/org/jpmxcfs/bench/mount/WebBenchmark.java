@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 public final class WebBenchmark implements Callable<Integer> {
     private static final int POLL_SECONDS = 2;
 
-    @Option(names = "--pages", defaultValue = "10", description = "Pages (default: 10).")
-    private int pages;
+    @Option(names = "--pages", description = "Pages (default: 10).")
+    private int pages = 10;
 
     @Mixin private BuiltProgram program;
     @Mixin private MountComparison comparison = new MountComparison(60, 20, 1_000);

@@ -37,30 +37,22 @@ public final class WritesBenchmark implements Callable<Integer> {
             description = "File systems of the loop device, EXT4 and XFS (default: both).")
     private List<BlockDevice.FileSystem> disks;
 
-    @Option(
-            names = "--sample",
-            defaultValue = "120",
-            description = "Seconds of the idle cluster (default: 120).")
-    private int sampleSeconds;
+    @Option(names = "--sample", description = "Seconds of the idle cluster (default: 120).")
+    private int sampleSeconds = 120;
 
     @Option(
             names = "--sync-window",
             split = ",",
-            defaultValue = "5s",
             description = "Settings of the daemon to compare (default: 5s).")
-    private List<String> syncWindows;
+    private List<String> syncWindows = List.of("5s");
 
-    @Option(
-            names = "--edits",
-            defaultValue = "500",
-            description = "Edits of 50 guests, ten in a second (default: 500).")
-    private int edits;
+    @Option(names = "--edits", description = "Edits of 50 guests, ten in a second (default: 500).")
+    private int edits = 500;
 
     @Option(
             names = "--dense",
-            defaultValue = "2000",
             description = "Replaces of one file without a pause (default: 2000).")
-    private int dense;
+    private int dense = 2_000;
 
     @Option(
             names = "--mount",
