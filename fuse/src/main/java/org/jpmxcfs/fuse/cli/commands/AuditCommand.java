@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.cli.commands;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -156,10 +155,6 @@ public final class AuditCommand {
             return new ChainHead(journal.id(), indexOf(text), text.split(":")[1]);
         }
 
-        private static String time(long millis) {
-            return Facts.time(Instant.ofEpochMilli(millis));
-        }
-
         private static long indexOf(String noted) {
             return Long.parseLong(noted.split(":")[0]);
         }
@@ -185,15 +180,14 @@ public final class AuditCommand {
             return newest.values().stream()
                     .filter(reported -> names.contains(reported.of()))
                     .sorted(Comparator.comparingLong(Known::timeMillis))
-                    .map(
-                            reported ->
-                                    "%s had another journal, which %s last heard of at entry %d on %s; the system log says why a new one began"
-                                            .formatted(
-                                                    reported.of(),
-                                                    reported.by(),
-                                                    reported.head().index(),
-                                                    time(reported.timeMillis())))
+                    .map(Verify::earlierJournal)
                     .toList();
+        }
+
+        private static String earlierJournal(Known last) {
+            String time = Facts.timeOfMillis(last.timeMillis());
+            return "%s had another journal, which %s last heard of at entry %d on %s; the system log says why a new one began"
+                    .formatted(last.of(), last.by(), last.head().index(), time);
         }
 
         /** The other nodes that know a hash of this journal which fits. */
@@ -257,16 +251,14 @@ public final class AuditCommand {
 
         private void explain(ChainCheck.Result result, Answer answer) {
             if (answer.lastIndex >= answer.firstIndex) {
+                ChainBeginning begun = result.beginning().orElse(null);
                 out.println(
-                        result.beginning()
-                                .map(
-                                        begun ->
-                                                "Entries after %d are as they were written, those up to it as they were when the chain began, %s."
-                                                        .formatted(
-                                                                begun.lastIndex(),
-                                                                time(begun.timeMillis())))
-                                .orElse(
-                                        "The entries have not changed since they came into the chain; an earlier version began it."));
+                        begun == null
+                                ? "The entries have not changed since they came into the chain; an earlier version began it."
+                                : "Entries after %d are as they were written, those up to it as they were when the chain began, %s."
+                                        .formatted(
+                                                begun.lastIndex(),
+                                                Facts.timeOfMillis(begun.timeMillis())));
             }
             if (answer.intact && answer.knownElsewhereIndex == 0) {
                 out.println(

@@ -79,7 +79,7 @@ public final class DbCommand extends CommandGroup {
                 ProgressLine progress = ProgressLine.on(err, "reading the journal")) {
             return new DatabaseRebuild(
                             OpenPast.finalEntries(journal, data), journal.id(), data.database())
-                    .exportTo(target, NEWEST, progress::advance);
+                    .exportTo(target, NEWEST, progress);
         }
     }
 
@@ -243,16 +243,12 @@ public final class DbCommand extends CommandGroup {
                         : List.of(new Finding(Finding.Severity.DAMAGE, database + " is missing"));
         boolean isDamaged =
                 findings.stream().anyMatch(one -> one.severity() == Finding.Severity.DAMAGE);
+        List<Found> found = findings.stream().map(Found::of).toList();
         if (json.isWanted()) {
-            List<Found> found = findings.stream().map(Found::of).toList();
-            out().println(
-                            StatusJson.tree(
-                                    new Checked(
-                                            database.toString(), !isDamaged, found, nextStart)));
+            Checked checked = new Checked(database.toString(), !isDamaged, found, nextStart);
+            out().println(StatusJson.tree(checked));
         } else {
-            findings.stream()
-                    .map(Found::of)
-                    .forEach(found -> out().println(found.severity + ": " + found.text));
+            found.forEach(one -> out().println(one.severity + ": " + one.text));
             out().println(database + ": " + verdict(database, findings, isDamaged));
             if (nextStart != null) {
                 out().println("next start: " + nextStart);

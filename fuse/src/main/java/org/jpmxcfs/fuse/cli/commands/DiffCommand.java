@@ -93,7 +93,7 @@ public final class DiffCommand extends PrintingCommand {
                             Optional.ofNullable(to),
                             isAll ? any -> true : ChangeFilter.configurationIn(treePath.name()),
                             Long.MAX_VALUE,
-                            progress::advance)
+                            progress)
                     .files();
         }
     }

@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -80,7 +79,7 @@ public final class DriftCommand extends PrintingCommand {
         try (OpenPast past = OpenPast.of(DataDirOption.requireJournal(mount.data()));
                 ProgressLine progress = reading()) {
             for (FileDifference file : drift.files()) {
-                deviations.add(Deviation.of(file, past, progress::advance));
+                deviations.add(Deviation.of(file, past, progress));
             }
         }
         return deviations;
@@ -95,9 +94,7 @@ public final class DriftCommand extends PrintingCommand {
                     List.of(
                             word(one),
                             side == null ? UNKNOWN : side.word(),
-                            since == null
-                                    ? UNKNOWN
-                                    : Facts.time(Instant.ofEpochMilli(since.timeMillis())),
+                            since == null ? UNKNOWN : Facts.timeOfMillis(since.timeMillis()),
                             since == null ? UNKNOWN : authors.of(since.by()),
                             since == null ? UNKNOWN : one.nodes().of(since.origin()),
                             Printable.path(one.file().pathBefore())));

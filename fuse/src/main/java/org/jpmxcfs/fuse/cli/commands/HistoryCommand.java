@@ -5,7 +5,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -211,7 +210,7 @@ public final class HistoryCommand extends PrintingCommand {
                             && index < change.index()
                             && Names.toText(change.place()).equals(by.path());
             if (index == change.index() || isStep) {
-                String time = Facts.time(Instant.ofEpochMilli(by.timeMillis()));
+                String time = Facts.timeOfMillis(by.timeMillis());
                 return "by %s on %s, %s".formatted(by.user(), by.node(), time);
             }
         }
@@ -226,15 +225,16 @@ public final class HistoryCommand extends PrintingCommand {
         Optional<String> guest = Optional.empty();
         if (!name.contains("/")) {
             try (ProgressLine progress = reading()) {
-                guest = GuestSearch.find(name, open, history, progress::advance);
+                guest = GuestSearch.find(name, open, history, progress);
             }
         }
-        guest.ifPresent(config -> note(Printable.path(name) + " is " + Printable.path(config)));
-        return guest.orElseThrow(
-                () ->
-                        new UserException(
-                                "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history .'"
-                                        .formatted(Printable.path(name))));
+        if (guest.isEmpty()) {
+            throw new UserException(
+                    "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history .'"
+                            .formatted(Printable.path(name)));
+        }
+        note(Printable.path(name) + " is " + Printable.path(guest.get()));
+        return guest.get();
     }
 
     private boolean printChanges(
@@ -272,18 +272,16 @@ public final class HistoryCommand extends PrintingCommand {
                 changes,
                 ProgressListener.NONE,
                 (change, file) -> {
-                    out.println(
-                            terminal.yellow(
-                                    "%d  %s  %s on %s: %s %s"
-                                            .formatted(
-                                                    change.index(),
-                                                    Facts.time(
-                                                            Instant.ofEpochMilli(
-                                                                    change.timeMillis())),
-                                                    authors.of(change.by()),
-                                                    nodes.of(change.origin()),
-                                                    ChangeOutput.word(change),
-                                                    Printable.path(change.place()))));
+                    String heading =
+                            "%d  %s  %s on %s: %s %s"
+                                    .formatted(
+                                            change.index(),
+                                            Facts.timeOfMillis(change.timeMillis()),
+                                            authors.of(change.by()),
+                                            nodes.of(change.origin()),
+                                            ChangeOutput.word(change),
+                                            Printable.path(change.place()));
+                    out.println(terminal.yellow(heading));
                     if (isHidden.test(change.path()) || isHidden.test(change.place())) {
                         out.println("(secret; --with-private shows it)");
                     } else {
@@ -296,7 +294,7 @@ public final class HistoryCommand extends PrintingCommand {
 
     private LiveHistory live(OpenPast open) throws IOException {
         try (ProgressLine progress = reading()) {
-            return open.live(progress::advance);
+            return open.live(progress);
         }
     }
 
@@ -371,7 +369,7 @@ public final class HistoryCommand extends PrintingCommand {
         OverwrittenChange.Found found;
         try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
                 ProgressLine progress = reading()) {
-            found = OverwrittenChange.in(open.timeline(), progress::advance);
+            found = OverwrittenChange.in(open.timeline(), progress);
         }
         List<Superseded> changes =
                 found.changes().stream()
@@ -439,7 +437,7 @@ public final class HistoryCommand extends PrintingCommand {
                             .write(
                                     since == null ? OptionalLong.empty() : since.asIndex(),
                                     System.currentTimeMillis(),
-                                    progress::advance);
+                                    progress);
         }
         err.printf(
                 "%d commits up to entry %d; continue later with --since=%d%n",

@@ -81,17 +81,13 @@ public final class HistoryRedactCommand extends PrintingCommand {
         try (OpenPast past = OpenPast.of(mount.data());
                 ProgressLine progress = reading()) {
             String name = treePath.name();
-            found =
-                    RedactionSearch.of(
-                            past,
-                            name,
-                            at == null
-                                    ? RedactionSearch.Sought.text(Names.ofText(text))
-                                    : RedactionSearch.linesOf(
-                                            past, name, at.index(past.timeline())),
-                            new AuthorText().user(Processes.self()),
-                            mount.status().daemon().node(),
-                            progress::advance);
+            RedactionSearch.Sought sought =
+                    at == null
+                            ? RedactionSearch.Sought.text(Names.ofText(text))
+                            : RedactionSearch.linesOf(past, name, at.index(past.timeline()));
+            String user = new AuthorText().user(Processes.self());
+            String node = mount.status().daemon().node();
+            found = RedactionSearch.of(past, name, sought, user, node, progress);
         }
         boolean isDone = false;
         List<String> ofPmxcfs = KnownHashes.missing(mount.status().order(), mount.data());

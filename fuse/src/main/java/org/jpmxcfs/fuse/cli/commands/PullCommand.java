@@ -68,7 +68,7 @@ public final class PullCommand extends PrintingCommand {
                             past,
                             path -> TreePaths.isSecret(path) || BackgroundPaths.isAny(path),
                             System.currentTimeMillis(),
-                            progress::advance);
+                            progress);
             commitCount += exported.commitCount();
             return exported.index() == past.timeline().lastIndex();
         }

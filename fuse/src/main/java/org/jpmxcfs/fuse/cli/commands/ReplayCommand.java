@@ -48,9 +48,8 @@ public final class ReplayCommand extends PrintingCommand {
                 ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {
             OpenPast.Copied copied =
                     isDatabase
-                            ? new OpenPast.Copied(
-                                    open.writeTo(target, to, progress::advance), List.of())
-                            : open.exportTo(target, "", to, progress::advance);
+                            ? new OpenPast.Copied(open.writeTo(target, to, progress), List.of())
+                            : open.exportTo(target, "", to, progress);
             out.println(target + ": the state after entry " + copied.index());
             copied.requireWhole();
         }

@@ -115,8 +115,7 @@ public final class RestoreCommand extends PrintingCommand {
         try (OpenPast open = OpenPast.of(dataDir.withJournalOf(given));
                 ProgressLine progress = reading()) {
             Moment wanted = at == null ? Moment.after(open.timeline().lastIndex()) : at;
-            OpenPast.Copied copied =
-                    open.exportTo(directory, given.name(), wanted, progress::advance);
+            OpenPast.Copied copied = open.exportTo(directory, given.name(), wanted, progress);
             out.println(
                     "%s: as after entry %d"
                             .formatted(
@@ -152,7 +151,7 @@ public final class RestoreCommand extends PrintingCommand {
             if (undone != null) {
                 return Undo.plan(open, name, undone, now);
             }
-            RestorationPlan plan = open.planRestoration(name, at, now, isExact, progress::advance);
+            RestorationPlan plan = open.planRestoration(name, at, now, isExact, progress);
             if (plan.actions().isEmpty()) {
                 out.println(
                         Printable.path(name)

@@ -56,7 +56,7 @@ public final class ShowCommand extends PrintingCommand {
         TreePath treePath = TreePath.of(path);
         try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
                 ProgressLine progress = reading();
-                PastState then = open.at(at, progress::advance)) {
+                PastState then = open.at(at, progress)) {
             String name = then.nameOf(treePath.name());
             Optional<byte[]> content = then.content(name);
             if (content.isPresent() && RemovedContent.isIn(content.get())) {

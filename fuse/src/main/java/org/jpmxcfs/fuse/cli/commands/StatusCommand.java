@@ -71,10 +71,7 @@ public final class StatusCommand extends PrintingCommand {
         if (mountPoint == null) {
             list(LiveMount.all(), json.isWanted(), out);
         } else {
-            show(
-                    LiveMount.at(mountPoint.toAbsolutePath().normalize()).status(),
-                    json.isWanted(),
-                    out);
+            show(LiveMount.atOrDefault(mountPoint).status(), json.isWanted(), out);
         }
     }
 

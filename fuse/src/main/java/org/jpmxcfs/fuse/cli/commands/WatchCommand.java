@@ -117,8 +117,7 @@ public final class WatchCommand extends PrintingCommand {
         lastSeen = from == null ? past.lastIndex() : -1;
         long begin = from == null ? past.lastIndex() - LOOK_BACK_ENTRIES : from - 1;
         try (ProgressLine progress = reading()) {
-            return past.at(
-                    from == null ? Math.max(past.baseIndex(), begin) : begin, progress::advance);
+            return past.at(from == null ? Math.max(past.baseIndex(), begin) : begin, progress);
         }
     }
 

@@ -110,13 +110,8 @@ public final class WebCommand extends PrintingCommand {
                         "'%s' cannot be the name of a token: use up to 41 letters, digits, hyphens and underscores"
                                 .formatted(name));
             }
-            AccessTokens tokens = tokens(mount);
-            out().println(
-                            tokens.add(
-                                    name,
-                                    isReadOnly,
-                                    Optional.ofNullable(valid),
-                                    new SecureRandom()));
+            Optional<Duration> validity = Optional.ofNullable(valid);
+            out().println(tokens(mount).add(name, isReadOnly, validity, new SecureRandom()));
         }
 
         @Command(

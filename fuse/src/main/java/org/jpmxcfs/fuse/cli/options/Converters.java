@@ -57,13 +57,7 @@ public final class Converters {
         return line.registerConverter(Moment.class, Converters::moment)
                 .registerConverter(History.class, Converters::history)
                 .registerConverter(InetSocketAddress.class, Converters::listenAddress)
-                .registerConverter(
-                        Duration.class,
-                        word ->
-                                time(
-                                        word,
-                                        Duration.ofDays(30),
-                                        "1s to 30d, such as 30m, 1h or 7d"));
+                .registerConverter(Duration.class, Converters::validity);
     }
 
     private static <E extends Enum<E>> void registerConstants(CommandLine line, Class<E> type) {
@@ -95,6 +89,10 @@ public final class Converters {
         public Duration convert(String word) {
             return time(word, Duration.ofHours(1), "1ms to 1h, such as 200ms, 30s or 5m");
         }
+    }
+
+    private static Duration validity(String word) {
+        return time(word, Duration.ofDays(30), "1s to 30d, such as 30m, 1h or 7d");
     }
 
     private static Duration time(String word, Duration max, String range) {

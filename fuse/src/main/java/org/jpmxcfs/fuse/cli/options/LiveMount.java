@@ -80,12 +80,10 @@ public record LiveMount(Path point, NodeStatus status) {
     static Optional<LiveMount> defaultMount() throws UserException {
         Optional<Path> around = pointAbove(Path.of("").toAbsolutePath());
         if (around.isEmpty()) {
-            around =
-                    DataDirLock.mountPoint(DataDirectory.OF_SYSTEM)
-                            .or(
-                                    () ->
-                                            DataDirLock.mountPoint(DataDirectory.OBSERVED)
-                                                    .filter(HiddenFiles::areApart));
+            around = DataDirLock.mountPoint(DataDirectory.OF_SYSTEM);
+        }
+        if (around.isEmpty()) {
+            around = DataDirLock.mountPoint(DataDirectory.OBSERVED).filter(HiddenFiles::areApart);
         }
         return around.isPresent() ? Optional.of(at(around.get())) : only(all());
     }

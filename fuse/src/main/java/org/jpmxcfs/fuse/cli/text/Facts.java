@@ -111,6 +111,10 @@ public final class Facts {
         return TIME.format(time);
     }
 
+    public static String timeOfMillis(long millis) {
+        return time(Instant.ofEpochMilli(millis));
+    }
+
     public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
     }
@@ -183,7 +187,7 @@ public final class Facts {
             return plain(value);
         }
         if (name.endsWith("imeMillis")) {
-            return time(Instant.ofEpochMilli(value.asLong()));
+            return timeOfMillis(value.asLong());
         }
         return switch (unit(name)) {
             case "Bytes" -> size(value.asLong());

@@ -1,12 +1,13 @@
 package org.jpmxcfs.fuse.cli.text;
 
 import java.io.PrintWriter;
+import org.jpmxcfs.materializer.history.ProgressListener;
 
 /**
  * A progress line on standard error: only on a terminal, after half a second, and at most five
  * times a second. {@link #close} clears it.
  */
-public final class ProgressLine implements AutoCloseable {
+public final class ProgressLine implements ProgressListener, AutoCloseable {
     private static final long FIRST_NANOS = 500_000_000L;
     private static final long NEXT_NANOS = 200_000_000L;
 
@@ -27,6 +28,7 @@ public final class ProgressLine implements AutoCloseable {
     }
 
     /** Shows that {@code done} of {@code all} is done; cheap enough for every step of a loop. */
+    @Override
     public void advance(long done, long all) {
         if (terminal == null || System.nanoTime() - dueNanos < 0) {
             return;

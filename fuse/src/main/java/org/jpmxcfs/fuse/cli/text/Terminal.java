@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * Colours for a terminal. There are none if the output goes elsewhere, the terminal has none, or
  * the environment sets NO_COLOR (see no-color.org).
  */
-public final class Terminal {
+public record Terminal(boolean hasColours) {
     public static final int OUTPUT = 1;
 
     static final int ERRORS = 2;
@@ -21,12 +21,6 @@ public final class Terminal {
     public static final Terminal PLAIN = new Terminal(false);
 
     private static final Pattern COLOUR = Pattern.compile("\033\\[\\d+m");
-
-    private final boolean hasColours;
-
-    private Terminal(boolean hasColours) {
-        this.hasColours = hasColours;
-    }
 
     public static Terminal ofOutput() {
         return of(isAt(OUTPUT), System::getenv);

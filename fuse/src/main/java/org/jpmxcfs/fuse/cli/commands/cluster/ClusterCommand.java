@@ -181,8 +181,7 @@ public final class ClusterCommand extends CommandGroup {
         protected void run() throws IOException {
             NodeNameOption.require(node, "NAME");
             Kind kind = kinds.wanted();
-            Path mount = mountPoint.path();
-            LiveMount live = LiveMount.served(mount);
+            LiveMount live = LiveMount.served(mountPoint.path());
             NodeStatus status = live.status();
             String host = status.daemon().node();
             requireOwnEngine(status.order(), host);
@@ -193,13 +192,12 @@ public final class ClusterCommand extends CommandGroup {
             if (kind != null) {
                 requireKnown(status.order());
             }
-            Member here =
-                    conf.member(host)
-                            .orElseThrow(
-                                    () ->
-                                            new UserException(
-                                                    "corosync.conf does not name this node, %s: invite on a node that it names"
-                                                            .formatted(host)));
+            Member here = conf.member(host).orElse(null);
+            if (here == null) {
+                throw new UserException(
+                        "corosync.conf does not name this node, %s: invite on a node that it names"
+                                .formatted(host));
+            }
             boolean isPrinted = file.equals(STANDARD_OUTPUT);
             if (!isPrinted) {
                 createPrivate(OutputFile.of(file));

@@ -88,8 +88,7 @@ public final class ClusterStatusCommand extends PrintingCommand {
     }
 
     private static LiveMount verified(LiveMount mount) throws IOException {
-        OrderStatus before = mount.status().order();
-        long previous = before.cluster().verifiedIndex();
+        long previous = mount.status().order().cluster().verifiedIndex();
         try {
             mount.command("verify");
         } catch (AccessDeniedException denied) {
@@ -101,15 +100,9 @@ public final class ClusterStatusCommand extends PrintingCommand {
                             .formatted(mount.point()),
                     refused);
         }
-        boolean isVerified =
-                await(
-                        VERIFIED_WITHIN,
-                        () ->
-                                LiveMount.at(mount.point())
-                                        .status()
-                                        .order()
-                                        .isVerifiedAfter(previous));
-        if (!isVerified) {
+        Event answers =
+                () -> LiveMount.at(mount.point()).status().order().isVerifiedAfter(previous);
+        if (!await(VERIFIED_WITHIN, answers)) {
             throw new UserException(
                     "%s: not every member that is online has answered within %d s; see 'jpmxcfs cluster status' and try again"
                             .formatted(mount.point(), VERIFIED_WITHIN.toSeconds()));

@@ -193,12 +193,10 @@ final class SwitchEngineCommand extends PrintingCommand {
 
     private void requireWhole(LiveMount mount) throws UserException {
         OrderStatus order = mount.status().order();
-        OrderStatus.Cluster cluster =
-                order.inCluster()
-                        .orElseThrow(
-                                () ->
-                                        new UserException(
-                                                mount.point() + ": this node is not in a cluster"));
+        if (order.inCluster().isEmpty()) {
+            throw new UserException(mount.point() + ": this node is not in a cluster");
+        }
+        OrderStatus.Cluster cluster = order.cluster();
         if (engineOf(cluster) == target) {
             throw new UserException("the cluster uses the engine " + word(target) + " already");
         }

@@ -135,8 +135,8 @@ final class NodeAdoptCommand extends PrintingCommand {
                 return FormerTree.in(from.toAbsolutePath().normalize());
             }
             return at != null
-                    ? FormerTree.at(mount.data(), at, progress::advance)
-                    : FormerTree.find(mount.data(), node, progress::advance);
+                    ? FormerTree.at(mount.data(), at, progress)
+                    : FormerTree.find(mount.data(), node, progress);
         }
     }
 
