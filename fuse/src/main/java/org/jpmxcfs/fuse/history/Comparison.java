@@ -70,10 +70,10 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
             ProgressListener progress)
             throws IOException {
         Timeline timeline = past.timeline();
-        long last = to.isPresent() ? to.get().index(past.timeline()) : timeline.lastIndex();
+        long last = to.isPresent() ? to.get().index(timeline) : timeline.lastIndex();
         long first =
                 from.isPresent()
-                        ? from.get().index(past.timeline())
+                        ? from.get().index(timeline)
                         : Math.max(
                                 timeline.baseIndex(), newestEdit(past, path, last, isWanted) - 1);
         if (first > last) {

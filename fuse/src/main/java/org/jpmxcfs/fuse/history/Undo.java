@@ -46,16 +46,12 @@ public final class Undo {
             throws IOException {
         past.timeline().requireHeld(index);
         try (LiveHistory history = past.live(ProgressListener.NONE)) {
-            PathChange change =
-                    new EditSearch(history, path)
-                            .with(index)
-                            .filter(one -> one.takeover() == null)
-                            .orElseThrow(
-                                    () ->
-                                            new UserException(
-                                                    "%s has no change %d; 'jpmxcfs history PATH' lists them"
-                                                            .formatted(
-                                                                    Printable.path(path), index)));
+            PathChange change = new EditSearch(history, path).with(index).orElse(null);
+            if (change == null || change.takeover() != null) {
+                throw new UserException(
+                        "%s has no change %d; 'jpmxcfs history PATH' lists them"
+                                .formatted(Printable.path(path), index));
+            }
             return new Undo(past, now, change, path).plan();
         }
     }
@@ -127,10 +123,7 @@ public final class Undo {
             List<AbstractDelta<String>> others = DiffUtils.diff(lines, lines(theirs)).getDeltas();
             List<String> conflicts =
                     mine.stream()
-                            .filter(
-                                    one ->
-                                            others.stream()
-                                                    .anyMatch(other -> isConflict(one, other)))
+                            .filter(one -> others.stream().anyMatch(its -> isConflict(one, its)))
                             .flatMap(one -> linesOf(one).stream())
                             .toList();
             if (!conflicts.isEmpty()) {

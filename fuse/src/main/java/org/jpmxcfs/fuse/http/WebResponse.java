@@ -40,8 +40,12 @@ public record WebResponse(
     }
 
     public WebResponse with(String name, String value) {
+        return with(Map.of(name, value));
+    }
+
+    public WebResponse with(Map<String, String> added) {
         Map<String, String> more = new LinkedHashMap<>(headers);
-        more.put(name, value);
+        more.putAll(added);
         return new WebResponse(status, more, body, events);
     }
 }

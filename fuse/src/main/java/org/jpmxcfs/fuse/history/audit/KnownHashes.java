@@ -122,15 +122,13 @@ public final class KnownHashes {
     /** The newest hash of each journal that a node remembers; last heard of comes first. */
     List<Known> newestBy(String node) {
         Map<String, Known> newest = new HashMap<>();
-        byHour.values().stream()
-                .filter(known -> known.by().equals(node))
-                .forEach(
-                        known ->
-                                newest.merge(
-                                        known.key(),
-                                        known,
-                                        // The one of more entries, whatever a clock said.
-                                        (a, b) -> b.head().index() >= a.head().index() ? b : a));
+        for (Known known : byHour.values()) {
+            if (known.by().equals(node)) {
+                // The one of more entries, whatever a clock said.
+                newest.merge(
+                        known.key(), known, (a, b) -> b.head.index() >= a.head.index() ? b : a);
+            }
+        }
         return newest.values().stream()
                 .sorted(Comparator.comparingLong(Known::timeMillis).reversed())
                 .toList();

@@ -197,14 +197,12 @@ public record GitCheckout(Path directory) {
     }
 
     private String common() throws IOException {
-        String pulled =
-                text("merge-base", "HEAD", TREE)
-                        .orElseThrow(
-                                () ->
-                                        new UserException(
-                                                directory
-                                                        + ": its branch has nothing of the tree yet:"
-                                                        + " merge it with 'jpmxcfs pull'"));
+        String pulled = text("merge-base", "HEAD", TREE).orElse(null);
+        if (pulled == null) {
+            throw new UserException(
+                    directory
+                            + ": its branch has nothing of the tree yet: merge it with 'jpmxcfs pull'");
+        }
         boolean hasTaken = run("merge-base", "--is-ancestor", pulled, COMMON) == 0;
         return hasTaken ? COMMON : pulled;
     }

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -120,19 +121,15 @@ public final class Trials {
     public Trial confirm() throws IOException {
         records.advance(Stage.PENDING, Stage.CONFIRMED);
         deleteSaved();
-        Found found =
-                records.find()
-                        .orElseThrow(
-                                () ->
-                                        new UserException(
-                                                "no trial is pending; begin one with 'jpmxcfs try'"));
+        Found found = records.find().orElse(null);
+        if (found == null) {
+            throw new UserException("no trial is pending; begin one with 'jpmxcfs try'");
+        }
         if (found.stage() != Stage.CONFIRMED) {
+            String state = found.stage() == Stage.UNDONE ? "were undone" : "are being undone";
             throw new UserException(
                     "too late: the changes of this trial %s; 'jpmxcfs history' has them"
-                            .formatted(
-                                    (found.stage() == Stage.UNDONE
-                                            ? "were undone"
-                                            : "are being undone")));
+                            .formatted(state));
         }
         return found.trial();
     }
@@ -262,13 +259,10 @@ public final class Trials {
                     LiveHistory changes = past.live(ProgressListener.NONE)) {
                 OtherAuthors others = new OtherAuthors(changes, trial);
                 for (String path : changed) {
-                    others.of(path)
-                            .ifPresent(
-                                    other -> {
-                                        if (restored.remove(Names.toText(path))) {
-                                            kept.add(Names.toText(path) + ": changed by " + other);
-                                        }
-                                    });
+                    Optional<String> other = others.of(path);
+                    if (other.isPresent() && restored.remove(Names.toText(path))) {
+                        kept.add(Names.toText(path) + ": changed by " + other.get());
+                    }
                 }
             } catch (IOException e) {
                 LOG.warn("the authors of changes are not known, all are undone: {}", e.toString());
@@ -298,12 +292,10 @@ public final class Trials {
             this.history = history;
             this.trial = trial;
             // A node that has joined since then may know only the end of the record's history.
+            Set<PathChange.Kind> first = Set.of(PathChange.Kind.CREATE, PathChange.Kind.TAKEOVER);
             this.start =
                     changes(Stage.UNDOING.path())
-                            .filter(
-                                    change ->
-                                            change.kind() == PathChange.Kind.CREATE
-                                                    || change.kind() == PathChange.Kind.TAKEOVER)
+                            .filter(change -> first.contains(change.kind()))
                             .mapToLong(PathChange::index)
                             .max()
                             .orElse(Long.MAX_VALUE);
@@ -320,13 +312,12 @@ public final class Trials {
             return changes(path)
                     .filter(change -> change.index() > start && isOther(change.by()))
                     .reduce((earlier, later) -> later)
-                    .map(
-                            change ->
-                                    "%s on %s"
-                                            .formatted(
-                                                    authors.of(change.by()),
-                                                    Printable.line(
-                                                            history.nodes().of(change.origin()))));
+                    .map(this::authorOf);
+        }
+
+        private String authorOf(PathChange change) {
+            String node = history.nodes().of(change.origin());
+            return authors.of(change.by()) + " on " + Printable.line(node);
         }
 
         private boolean isOther(Author by) {

@@ -79,14 +79,13 @@ public final class Authenticator {
 
     /** Does the same, without counting a failure. */
     Optional<Admission> find(WebRequest request) {
-        return token(request)
-                .flatMap(tokens::callerOf)
-                .map(caller -> new Admission(caller, null))
-                .or(
-                        () ->
-                                secret(request)
-                                        .flatMap(sessions::find)
-                                        .map(session -> new Admission(session.caller(), session)));
+        Optional<WebUser> program = token(request).flatMap(tokens::callerOf);
+        if (program.isPresent()) {
+            return Optional.of(new Admission(program.get(), null));
+        }
+        return secret(request)
+                .flatMap(sessions::find)
+                .map(session -> new Admission(session.caller(), session));
     }
 
     static Optional<String> token(WebRequest request) {

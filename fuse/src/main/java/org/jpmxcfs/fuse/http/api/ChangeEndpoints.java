@@ -118,11 +118,7 @@ record ChangeEndpoints(ApiContext context, KeptHistory history) {
                             .put(
                                     "bytesBefore",
                                     action.kind() == Kind.REPLACE ? (Long) action.sizeNow() : null)
-                            .put(
-                                    "bytesAfter",
-                                    action.content() == null
-                                            ? null
-                                            : (Integer) action.content().length)
+                            .put("bytesAfter", DifferenceJson.size(action.content()))
                             .put("trouble", trouble.orElse(null));
             if (isDry && action.kind() != Kind.MAKE_DIRECTORY) {
                 one.set("difference", differences.of(prepared.differences.get(i)));
@@ -154,11 +150,10 @@ record ChangeEndpoints(ApiContext context, KeptHistory history) {
         } catch (UserException none) {
             throw Problem.of(409, none.getMessage());
         }
-        Trial trial =
-                ended.orElseThrow(
-                        () ->
-                                Problem.of(
-                                        409, "no trial is pending, or another node is undoing it"));
+        if (ended.isEmpty()) {
+            throw Problem.of(409, "no trial is pending, or another node is undoing it");
+        }
+        Trial trial = ended.get();
         LOG.info(
                 "{} has ended the trial of {}: its changes are {}",
                 request.caller().name(),

@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.http.api;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -46,10 +45,8 @@ final class DifferenceJson {
         boolean isPrivate =
                 TreePaths.isSecret(file.pathBefore()) || TreePaths.isSecret(file.pathAfter());
         int size =
-                Stream.of(file.before(), file.after())
-                        .filter(c -> c != null)
-                        .mapToInt(c -> c.length)
-                        .sum();
+                (file.before() == null ? 0 : file.before().length)
+                        + (file.after() == null ? 0 : file.after().length);
         boolean isLong = size > FILE_BYTES_MAX || bytes + size > BYTES_MAX;
         if (isPrivate && !showsPrivate || isLong) {
             return true;
@@ -71,7 +68,7 @@ final class DifferenceJson {
         }
     }
 
-    private static Integer size(byte[] content) {
+    static Integer size(byte[] content) {
         return content == null ? null : (Integer) content.length;
     }
 }

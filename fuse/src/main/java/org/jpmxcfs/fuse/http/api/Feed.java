@@ -94,7 +94,7 @@ final class Feed implements AutoCloseable {
     void add(
             ApiRequest request,
             String path,
-            boolean isOfEdits,
+            Predicate<String> files,
             EventStream stream,
             OptionalLong since) {
         if (isFull()) {
@@ -102,8 +102,6 @@ final class Feed implements AutoCloseable {
             return;
         }
         long last = since.orElseGet(() -> context.tree().get().appliedIndex());
-        Predicate<String> files =
-                isOfEdits ? ChangeFilter.configurationIn(path) : Selection.ALL.path();
         Predicate<String> isWithin = file -> path.isEmpty() || (file + '/').startsWith(path + '/');
         Selection wanted = new Selection(by -> true, isWithin.and(files));
         Watcher watcher = new Watcher(request, wanted, stream, last);

@@ -124,10 +124,8 @@ record HistoryEndpoints(
         request.logReading(path);
         List<FileDifference> files =
                 compared.files().stream()
-                        .filter(
-                                f ->
-                                        request.maySee(f.pathBefore())
-                                                && request.maySee(f.pathAfter()))
+                        .filter(file -> request.maySee(file.pathBefore()))
+                        .filter(file -> request.maySee(file.pathAfter()))
                         .toList();
         ObjectNode answer = ApiJson.object().put("from", compared.from()).put("to", compared.to());
         ArrayNode shown = answer.putArray("files");
@@ -144,10 +142,10 @@ record HistoryEndpoints(
                 place.matches("\\d{1,18}")
                         ? OptionalLong.of(Long.parseLong(place))
                         : request.number("since");
-        boolean isOfEdits = request.flag("edits");
+        Predicate<String> files = files(request, path);
         if (feed.isFull()) {
             throw Problem.of(503, "too many open event streams; close unused pages");
         }
-        return WebResponse.events(stream -> feed.add(request, path, isOfEdits, stream, since));
+        return WebResponse.events(stream -> feed.add(request, path, files, stream, since));
     }
 }

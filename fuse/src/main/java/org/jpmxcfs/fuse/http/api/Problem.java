@@ -49,10 +49,6 @@ final class Problem extends IOException {
                         .put("title", HttpResponseStatus.valueOf(status).reasonPhrase())
                         .put("status", status)
                         .put("detail", getMessage());
-        WebResponse answer = ApiJson.answer(status, "application/problem+json", body);
-        for (Map.Entry<String, String> header : headers.entrySet()) {
-            answer = answer.with(header.getKey(), header.getValue());
-        }
-        return answer;
+        return ApiJson.answer(status, "application/problem+json", body).with(headers);
     }
 }

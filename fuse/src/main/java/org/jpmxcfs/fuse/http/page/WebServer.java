@@ -103,10 +103,7 @@ public final class WebServer implements AutoCloseable {
     }
 
     private static WebResponse withHeaders(WebResponse page) {
-        WebResponse answer = page;
-        for (Map.Entry<String, String> header : SECURITY_HEADERS.entrySet()) {
-            answer = answer.with(header.getKey(), header.getValue());
-        }
+        WebResponse answer = page.with(SECURITY_HEADERS);
         return answer.headers().containsKey("cache-control")
                 ? answer
                 : answer.with("cache-control", "no-store");
