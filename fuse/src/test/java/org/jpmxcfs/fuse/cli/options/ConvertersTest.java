@@ -3,18 +3,21 @@ package org.jpmxcfs.fuse.cli.options;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.transport.Durability;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
@@ -25,6 +28,9 @@ class ConvertersTest {
         @Option(names = "--web", arity = "0..1", preprocessor = Converters.AttachedValue.class)
         private InetSocketAddress web;
 
+        @Option(names = "--durability")
+        private Durability durability;
+
         @Parameters(arity = "0..1")
         private String point;
     }
@@ -33,6 +39,15 @@ class ConvertersTest {
         Mount mount = new Mount();
         Converters.register(new CommandLine(mount)).parseArgs(arguments);
         return mount;
+    }
+
+    @Test
+    void shouldNameConstantsAsTheyAreTyped() {
+        Exception refused =
+                assertThrows(ParameterException.class, () -> parse("--durability=never"));
+
+        assertTrue(refused.getMessage().contains("'always'"), refused.getMessage());
+        assertEquals(Durability.ALWAYS, parse("--durability=always").durability);
     }
 
     @Test
