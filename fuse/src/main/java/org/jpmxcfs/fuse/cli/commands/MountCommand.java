@@ -229,14 +229,12 @@ public final class MountCommand extends PrintingCommand {
     private void mountReadOnly() throws IOException {
         DataDirectory data = dataDir.orOfMount();
         Path point = mountPoint.path();
-        LiveMount running =
-                LiveMount.at(
-                        DataDirLock.mountPoint(data)
-                                .orElseThrow(
-                                        () ->
-                                                new UserException(
-                                                        data
-                                                                + ": no node runs with this data directory; start it first")));
+        Optional<Path> served = DataDirLock.mountPoint(data);
+        if (served.isEmpty()) {
+            throw new UserException(
+                    data + ": no node runs with this data directory; start it first");
+        }
+        LiveMount running = LiveMount.at(served.get());
         if (point.equals(running.point())) {
             throw new UserException(
                     point + ": commands reach the node by this path; name another directory");
@@ -308,7 +306,7 @@ public final class MountCommand extends PrintingCommand {
 
     private PastState pastState(OpenPast open) throws IOException {
         try (ProgressLine progress = reading()) {
-            return open.at(at, progress::advance);
+            return open.at(at, progress);
         }
     }
 
@@ -335,8 +333,7 @@ public final class MountCommand extends PrintingCommand {
     /** Whether the data are those of a witness or standby. */
     private static boolean hasNoMount(DataDirectory data) {
         try {
-            return NodeState.isMember(data)
-                    && ClusterFiles.in(data).load().kind() != Member.Kind.NODE;
+            return NodeState.isMember(data) && ClusterFiles.in(data).kind() != Member.Kind.NODE;
         } catch (IOException unreadable) {
             return false; // the start says what to do
         }

@@ -178,6 +178,12 @@ public record ClusterFiles(DataDirectory data) {
         return unfinished;
     }
 
+    /** What this member is there for, without a look at its certificate. */
+    public Kind kind() throws IOException {
+        Kind stored = membership().kind();
+        return stored == null ? Kind.NODE : stored;
+    }
+
     /** This node's identity, also if its certificate has expired. */
     public ClusterIdentity load() throws IOException {
         try {
