@@ -13,19 +13,13 @@ import org.jpmxcfs.materializer.views.Guest;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.ipc.ClusterView;
 
-/** What local clients read by IPC: the tree, and the same texts as in the files of the mount. */
-final class IpcView implements ClusterView {
-    private final Supplier<Tree> trees;
-    private final IntFunction<List<LogLine>> log;
-    private final VirtualFiles files;
-
-    /** The view of a node; {@code log} gives at most so many lines, the newest first. */
-    IpcView(Supplier<Tree> trees, IntFunction<List<LogLine>> log, VirtualFiles files) {
-        this.trees = trees;
-        this.log = log;
-        this.files = files;
-    }
-
+/**
+ * What local clients read by IPC: the tree, and the same texts as in the files of the mount.
+ *
+ * @param log gives at most so many lines, the newest first
+ */
+record IpcView(Supplier<Tree> trees, IntFunction<List<LogLine>> log, VirtualFiles files)
+        implements ClusterView {
     @Override
     public byte[] versionText() {
         return files.find(".version").content();

@@ -68,15 +68,6 @@ public record NodeConfig(
             Optional<InetSocketAddress> web,
             Optional<Path> baseline,
             Optional<Path> syslog) {
-        /** No further services. */
-        public static final Services NONE =
-                new Services(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty());
-
         /** Whether the times of changes are recorded. */
         boolean isMeasured() {
             return metrics.isPresent() || web.isPresent();

@@ -151,14 +151,9 @@ final class NodeMount implements AutoCloseable {
         };
     }
 
-    /** Signals to Proxmox's clients that the mount answers. */
-    void ready() {
-        runFiles.ready();
-    }
-
-    /** Signals to them that it is about to stop, and that they should connect again. */
-    void stopping() {
-        runFiles.stopping();
+    /** The files that tell Proxmox's clients whether the mount answers or is about to stop. */
+    RunFiles runFiles() {
+        return runFiles;
     }
 
     /** Takes the mount away at once, and leaves everything else as it is. */

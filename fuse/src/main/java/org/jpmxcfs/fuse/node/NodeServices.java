@@ -134,11 +134,11 @@ final class NodeServices extends NodePart {
         }
         page.map(Page::server).ifPresent(server -> started(server).start());
         if (mount.isPresent()) {
-            mount.get().ready();
+            mount.get().runFiles().ready();
             // A stop runs in reverse: the restart flag is written first, then IPC ends, then the
             // mount. So no client finds an empty directory and takes it for the cluster's tree.
             started(tools.get()::stopServing);
-            started(mount.get()::stopping);
+            started(mount.get().runFiles()::stopping);
         }
     }
 

@@ -127,11 +127,6 @@ final class Page implements HiddenFile {
         return true;
     }
 
-    @Override
-    public int permissions() {
-        return 0640;
-    }
-
     /** Takes a code while the page is served: the link may lead to another program otherwise. */
     @Override
     public int write(byte[] bytes, Author by) {

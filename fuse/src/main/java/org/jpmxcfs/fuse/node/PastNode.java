@@ -37,10 +37,8 @@ public final class PastNode {
                                     new ClusterLogFile(count -> tree.clusterLog().newest(count)),
                                     new StatusFile(() -> status(config, tree), null))),
                     config.nodeName());
-        } catch (UserException e) {
-            throw e;
         } catch (IOException e) {
-            throw new UserException(e);
+            throw e instanceof UserException known ? known : new UserException(e);
         }
     }
 

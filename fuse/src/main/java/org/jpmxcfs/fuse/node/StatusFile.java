@@ -12,22 +12,11 @@ import org.jpmxcfs.log.model.Author;
 /**
  * The hidden file {@code .jpmxcfs}: the daemon's status as JSON for {@code jpmxcfs status}, and the
  * way for commands to reach the daemon.
+ *
+ * @param commands carries out a line that root has written; false when it means nothing, or cannot
+ *     be done; null for a past state
  */
-final class StatusFile implements HiddenFile {
-    private final Supplier<NodeStatus> status;
-    private final Predicate<String> commands;
-
-    /**
-     * The file of a mount.
-     *
-     * @param commands carries out a line that root has written; false when it means nothing, or
-     *     cannot be done; null for a past state
-     */
-    StatusFile(Supplier<NodeStatus> status, Predicate<String> commands) {
-        this.status = status;
-        this.commands = commands;
-    }
-
+record StatusFile(Supplier<NodeStatus> status, Predicate<String> commands) implements HiddenFile {
     @Override
     public String name() {
         return MountPoints.STATUS_FILE;
@@ -41,11 +30,6 @@ final class StatusFile implements HiddenFile {
     @Override
     public boolean isWritable() {
         return commands != null;
-    }
-
-    @Override
-    public int permissions() {
-        return isWritable() ? 0640 : 0440;
     }
 
     @Override

@@ -231,8 +231,4 @@ final class FileRequests {
         }
         return 0;
     }
-
-    int sync() {
-        return operations.sync();
-    }
 }

@@ -304,7 +304,7 @@ public final class KernelMount implements Mount {
             case READ -> files.read(context);
             case WRITE -> files.write(context);
             case RELEASE -> files.release(context);
-            case FSYNC, FSYNCDIR, SYNCFS -> files.sync();
+            case FSYNC, FSYNCDIR, SYNCFS -> operations.sync();
             case OPENDIR -> directories.open(context);
             case READDIR, READDIRPLUS -> directories.read(context);
             case RELEASEDIR -> directories.release(context);

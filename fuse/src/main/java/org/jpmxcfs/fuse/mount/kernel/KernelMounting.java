@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.mount.kernel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import jnr.constants.platform.Errno;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.MountPoints.OwnMount;
@@ -102,7 +101,6 @@ public record KernelMounting(
 
     private KernelMount of(
             int descriptor, OwnMount own, Negotiation agreed, NameCaching names, KillNotes notes) {
-        LongSupplier clock = System::nanoTime;
         FuseDevice device = new FuseDevice(descriptor, notes.unanswered());
         Notifier notifier = new Notifier(device, agreed.canExpireNames(), names.isByEpoch());
         return new KernelMount(
@@ -112,7 +110,7 @@ public record KernelMounting(
                 agreed,
                 new RequestThreads(own.path(), sequencer.isWaiting()),
                 notifier,
-                new KernelCache(operations, names, notifier, clock, notes));
+                new KernelCache(operations, names, notifier, System::nanoTime, notes));
     }
 
     /**

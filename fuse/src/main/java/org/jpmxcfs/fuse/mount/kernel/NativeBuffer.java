@@ -7,16 +7,8 @@ import java.nio.ByteBuffer;
  * Memory outside the heap at a fixed address. Unlike {@link ByteBuffer#allocateDirect}, it is not
  * cleared, so pages that are never used take no memory.
  */
-final class NativeBuffer {
+record NativeBuffer(long address, int size) {
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
-
-    private final long address;
-    private final int size;
-
-    private NativeBuffer(long address, int size) {
-        this.address = address;
-        this.size = size;
-    }
 
     /** Allocates {@code size} bytes. */
     static NativeBuffer allocate(int size) {
@@ -35,14 +27,5 @@ final class NativeBuffer {
     /** Frees the memory, which nothing may use any more. */
     void free() {
         MEMORY.freeMemory(address);
-    }
-
-    /** The size in bytes. */
-    int size() {
-        return size;
-    }
-
-    long address() {
-        return address;
     }
 }

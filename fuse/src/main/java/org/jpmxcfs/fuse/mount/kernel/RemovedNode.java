@@ -101,8 +101,4 @@ final class RemovedNode {
         content = Arrays.copyOf(content, (int) size);
         return 0;
     }
-
-    synchronized int size() {
-        return content.length;
-    }
 }

@@ -6,21 +6,14 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.LogLine;
 
-/** {@code .clusterlog}: the newest 50 lines of the cluster log, the newest first. */
-public final class ClusterLogFile implements VirtualFile {
+/**
+ * {@code .clusterlog}: the newest 50 lines of the cluster log, the newest first.
+ *
+ * @param log returns the newest lines first, at most the given number
+ */
+public record ClusterLogFile(IntFunction<List<LogLine>> log) implements VirtualFile {
     private static final int LINES_SHOWN = 50;
     private static final int ESCAPE_LENGTH = 6; // a backslash, u and four digits
-
-    private final IntFunction<List<LogLine>> log;
-
-    /**
-     * Creates the file.
-     *
-     * @param log returns the newest lines first, at most the given number
-     */
-    public ClusterLogFile(IntFunction<List<LogLine>> log) {
-        this.log = log;
-    }
 
     @Override
     public String name() {

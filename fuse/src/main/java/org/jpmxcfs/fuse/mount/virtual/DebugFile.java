@@ -18,11 +18,6 @@ public final class DebugFile implements VirtualFile {
     }
 
     @Override
-    public int permissions() {
-        return 0640;
-    }
-
-    @Override
     public byte[] content() {
         return LogSetup.isDebug() ? ON : OFF;
     }

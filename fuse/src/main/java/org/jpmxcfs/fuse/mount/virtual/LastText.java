@@ -11,15 +11,7 @@ public final class LastText {
     private final Supplier<byte[]> render;
     private volatile Rendered last = new Rendered(new long[0], new byte[0]);
 
-    private static final class Rendered {
-        final long[] versions;
-        final byte[] text;
-
-        Rendered(long[] versions, byte[] text) {
-            this.versions = versions;
-            this.text = text;
-        }
-    }
+    private record Rendered(long[] versions, byte[] text) {}
 
     /**
      * Starts without a text.

@@ -3,14 +3,7 @@ package org.jpmxcfs.fuse.mount.virtual;
 import java.util.function.Supplier;
 
 /** {@code .rrd}: the newest sample of each key, one {@code KEY:DATA} on each line. RRD.md. */
-public final class RrdFile implements VirtualFile {
-    private final Supplier<byte[]> dump;
-
-    /** Creates the file from the present samples. */
-    public RrdFile(Supplier<byte[]> dump) {
-        this.dump = dump;
-    }
-
+public record RrdFile(Supplier<byte[]> dump) implements VirtualFile {
     @Override
     public String name() {
         return ".rrd";

@@ -9,7 +9,7 @@ public interface VirtualFile {
 
     /** Permission bits. */
     default int permissions() {
-        return 0440;
+        return isWritable() ? 0640 : 0440;
     }
 
     /** Whether a listing of the root shows it. */

@@ -63,8 +63,7 @@ public enum Opcode {
     /** Whether it changes the tree. */
     public boolean isChange() {
         return switch (this) {
-            case SETATTR, MKNOD, MKDIR, UNLINK, RMDIR, RENAME, RENAME2 -> true;
-            case WRITE, CREATE -> true;
+            case SETATTR, MKNOD, MKDIR, UNLINK, RMDIR, RENAME, RENAME2, WRITE, CREATE -> true;
             default -> false;
         };
     }
