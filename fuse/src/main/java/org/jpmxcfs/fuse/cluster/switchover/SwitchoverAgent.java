@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.cluster.ordering.ReplaceableSequencer;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -18,6 +20,7 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -259,12 +262,12 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
     }
 
     private boolean isPreparedFor(SwitchoverRequest request) {
-        return preparation != null && preparation.isFor(request);
+        return preparation != null && preparation.request.id().equals(request.id());
     }
 
     private void beginPreparation(SwitchoverRequest request) {
         endPreparation();
-        preparation = new Preparation(request, conversion);
+        preparation = new Preparation(request);
     }
 
     private void prepare(SwitchoverRequest request) throws IOException {
@@ -285,7 +288,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
 
     private void answer() throws IOException {
         SwitchoverFiles files = new SwitchoverFiles(files());
-        preparation.answer(files, nodeName, journal.lastIndex());
+        preparation.answer(files, journal.lastIndex());
         if (files.request().isEmpty() && files.decision().isEmpty()) {
             files.removeAnswer(nodeName);
         }
@@ -301,7 +304,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
     /** Whether the request is so old that its command must have ended, and all nodes are online. */
     private boolean isLeftBehind() {
         OrderStatus order = host.ordering().status();
-        return preparation.ageNanos() > REQUEST_NANOS_MAX
+        return System.nanoTime() - preparation.beganNanos > REQUEST_NANOS_MAX
                 && order.onlineCount() == order.members().size();
     }
 
@@ -364,7 +367,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
 
     private void changeEngine(SwitchoverRequest decision, long index) throws IOException {
         long startNanos = System.nanoTime();
-        LinkIdentity identity = isPreparedFor(decision) ? preparation.identity() : null;
+        LinkIdentity identity = isPreparedFor(decision) ? preparation.identity : null;
         endPreparation();
         if (host.engine() == Engine.NETTY) {
             awaitOthers(index);
@@ -394,7 +397,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
 
     /** The others have changed their engine while this node was away. */
     private void followOthers(SwitchoverRequest request) throws IOException {
-        LinkIdentity identity = preparation.identity();
+        LinkIdentity identity = preparation.identity;
         endPreparation();
         show(RETURNING_GROUP, false);
         host.replaceEngine(
@@ -449,6 +452,78 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
         if (task.stop()) {
             endPreparation();
             groups.values().forEach(CpgGroup::close);
+        }
+    }
+
+    /** What a node has done for a request to change the engine. */
+    private final class Preparation {
+        private final SwitchoverRequest request;
+        private final long beganNanos = System.nanoTime();
+
+        // With it, the other nodes know this one in a cluster of the own engine.
+        private LinkIdentity identity; // null if the engine needs none, or there is a problem
+        private LinkCheck links; // null likewise
+        private String trouble = "";
+        private long answeredIndex = -1; // end of the journal in the newest answer
+
+        Preparation(SwitchoverRequest request) {
+            this.request = request;
+        }
+
+        /**
+         * Finds out why this node cannot change its engine, in one line; empty if it can. That
+         * takes up to 30 s.
+         *
+         * @param isAsked whether the answer is still wanted
+         */
+        String examine(SequencedFiles files, BooleanSupplier isAsked) {
+            try {
+                List<Member> nodes = conversion.conf().nodes();
+                if (request.engine() == Engine.COROSYNC) {
+                    trouble = CorosyncCheck.trouble(nodes);
+                } else {
+                    connect(nodes);
+                    String firewall = PortRules.risk(files::read, conversion.self(), nodes);
+                    trouble = firewall.isEmpty() ? links.trouble(isAsked) : firewall;
+                }
+            } catch (IOException e) {
+                trouble = FailureText.of(e);
+            }
+            return trouble;
+        }
+
+        private void connect(List<Member> nodes) throws IOException {
+            identity = conversion.identify(request);
+            links = new LinkCheck(identity, nodes);
+        }
+
+        /** Whether the command has an answer that says how far the journal was filled. */
+        boolean isAnswered(SwitchoverRequest now) {
+            return answeredIndex >= now.fillIndex();
+        }
+
+        void answer(SwitchoverFiles files, long lastIndex) throws IOException {
+            files.answer(nodeName, new NodeReadiness(request.id(), trouble, lastIndex));
+            answeredIndex = lastIndex;
+        }
+
+        /** Whether the other nodes use the engine of the request, without this one. */
+        boolean haveOthersChanged() throws IOException {
+            List<Member> nodes = conversion.conf().nodes();
+            if (request.engine() == Engine.COROSYNC) {
+                return !CorosyncCheck.present(nodes, FileGroup.NAME).isEmpty();
+            }
+            if (links == null) { // this node has not seen the request
+                connect(nodes);
+            }
+            return links.haveOthersCommitted();
+        }
+
+        /** Ends the connections: the port is free then. */
+        void close() {
+            if (links != null) {
+                links.close();
+            }
         }
     }
 }

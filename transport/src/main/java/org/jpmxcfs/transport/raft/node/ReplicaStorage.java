@@ -114,10 +114,8 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
             outlinedIndex = outline.get().index();
         }
         try (JournalReader reader = journal.reader(outlinedIndex + 1)) {
-            Entry entry = reader.next();
-            while (entry != null) {
+            for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
                 recovery.accept(entry);
-                entry = reader.next();
             }
         }
         return recovery;
@@ -315,14 +313,13 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         isInstalling = true;
         worker.execute(
                 () -> {
-                    boolean isInstalled = false;
+                    boolean isInstalled;
                     try {
                         isInstalled = install(mark);
                     } finally {
                         isInstalling = false;
                     }
-                    boolean result = isInstalled;
-                    loop.execute(() -> done.accept(result));
+                    loop.execute(() -> done.accept(isInstalled));
                 });
     }
 

@@ -178,10 +178,7 @@ record ClusterFacts(
     /** The members in effect; before any are known, those of the configuration. */
     private List<Member> members() {
         List<Member> present = status.members();
-        if (present.isEmpty()) {
-            return config.map(CorosyncConf::members).orElse(List.of());
-        }
-        return present;
+        return present.isEmpty() ? config.map(CorosyncConf::members).orElse(List.of()) : present;
     }
 
     private OrderStatus.Member statusOf(Member member, long committed) {

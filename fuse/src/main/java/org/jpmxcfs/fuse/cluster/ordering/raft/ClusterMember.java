@@ -9,7 +9,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
@@ -36,7 +35,6 @@ import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
-import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.Mutation.VerificationAsked;
@@ -44,7 +42,6 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.Replayer;
-import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
@@ -88,7 +85,7 @@ public final class ClusterMember extends ClusterOrdering {
     private static final long ADDRESS_MILLIS = 5_000; // normally there is quorum by then
     private static final long REJOIN_MILLIS = 5_000; // after a failure
     private static final long STATUS_MILLIS = 120; // after that time it has the newest indexes
-    private static final long STOP_SECONDS_MAX = 5;
+    private static final long STOP_MILLIS_MAX = 5_000;
     private static final int ENROLMENT_THREADS = 2;
     private static final int ENROLMENT_QUEUE = 16;
 
@@ -113,6 +110,7 @@ public final class ClusterMember extends ClusterOrdering {
     private final ClusterVerification verification;
     private final MemberState state;
     private final ClusterSequencer sequencer;
+    private final SequencedFiles files;
     private volatile MemberReport announced = MemberReport.NONE;
     private volatile long announcedNanos;
     private volatile int promptReports; // go out each second, so that others compare the clocks
@@ -167,6 +165,7 @@ public final class ClusterMember extends ClusterOrdering {
                         rollback,
                         loop.executor(),
                         NodeEnvironment.ofMachine());
+        this.files = new SequencedFiles(materializer::tree, sequencer);
     }
 
     // --- start and stop -------------------------------------------------------------------------
@@ -214,7 +213,7 @@ public final class ClusterMember extends ClusterOrdering {
 
     private MemberEnrolment newEnrolment() {
         return new MemberEnrolment(
-                new SequencedFiles(materializer::tree, sequencer).patiently(LockSupport::parkNanos),
+                files.patiently(LockSupport::parkNanos),
                 () -> materializer.tree().ledger().origins(),
                 identity.link(),
                 InstantSource.system(),
@@ -239,11 +238,7 @@ public final class ClusterMember extends ClusterOrdering {
         materializer.tree().listeners().remove(config);
         watch.shutdownNow();
         enrolment.shutdownNow();
-        try {
-            watch.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThreads.drain(watch, STOP_MILLIS_MAX);
         // Where the cluster has decided to use another engine, this one needs no further leader.
         if (links != null && !materializer.tree().isSealed()) {
             sequencer.transferLeadership();
@@ -364,16 +359,11 @@ public final class ClusterMember extends ClusterOrdering {
         try {
             return members.stream()
                     .filter(member -> member.id() == identity.link().nodeId())
-                    .map(self -> PortRules.risk(this::content, self, members))
+                    .map(self -> PortRules.risk(files::read, self, members))
                     .collect(Collectors.joining());
         } catch (UncheckedIOException | IllegalStateException damaged) {
             return ""; // the rest of the status is needed even more
         }
-    }
-
-    private Optional<byte[]> content(String path) {
-        return Optional.ofNullable(materializer.tree().content(Location.of(path)))
-                .map(Content::toBytes);
     }
 
     private String trouble() {

@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.cluster.ordering.raft;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -118,7 +117,7 @@ final class ClusterVerification {
             byte[] value =
                     ByteBuffer.allocate(VALUE_BYTES).putLong(cut.index()).put(digest).array();
             received(nodeId, value);
-            publish.accept(Arrays.copyOf(value, value.length));
+            publish.accept(value.clone());
         } catch (RuntimeException e) {
             LOG.error(
                     "the state of this node cannot be compared, as it cannot be read: {}; run"
