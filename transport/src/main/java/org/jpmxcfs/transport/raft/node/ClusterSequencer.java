@@ -261,12 +261,15 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     @Override
     public CompletableFuture<Set<Long>> carriedOut(Set<Long> requests) {
-        return firstApplied.thenApplyAsync(
-                applied ->
-                        requests.stream()
-                                .filter(id -> state.isDone(config.self(), id))
-                                .collect(Collectors.toSet()),
-                this::execute);
+        // On the loop, and at once: each further request takes the place of an old one.
+        return CompletableFuture.completedFuture(requests)
+                .thenComposeAsync(ids -> firstApplied.thenApply(none -> done(ids)), this::execute);
+    }
+
+    private Set<Long> done(Set<Long> requests) {
+        return requests.stream()
+                .filter(id -> state.isDone(config.self(), id))
+                .collect(Collectors.toSet());
     }
 
     /**
