@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -78,9 +79,7 @@ public final class DataDirLock implements AutoCloseable {
         } catch (FileAlreadyExistsException e) {
             // It remains after its holder has ended.
         }
-        if (!Files.isWritable(path)) {
-            throw new AccessDeniedException(path.toString());
-        }
+        path.getFileSystem().provider().checkAccess(path, AccessMode.WRITE); // says why it fails
         lock(data.path());
         lock(path);
     }

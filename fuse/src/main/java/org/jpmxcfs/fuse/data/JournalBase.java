@@ -12,6 +12,8 @@ import org.jpmxcfs.materializer.sqlite.StoreException;
 
 /** The state that the journal begins with. Without it neither can be replayed. */
 final class JournalBase {
+    private static final String OF_ANOTHER = "of another journal";
+
     private JournalBase() {}
 
     /** Writes a new base if the old one does not fit the journal; returns what that loses. */
@@ -28,8 +30,10 @@ final class JournalBase {
         boolean isNew =
                 journal.lastIndex() < journal.firstIndex()
                         && materializer.flushedIndex() + 1 == journal.firstIndex();
-        // That of another journal is needed with it.
-        Optional<Path> kept = DatedCopy.put(data.base(), clock.instant());
+        // That of another journal is needed with it: a crash may interrupt putting both aside.
+        boolean isKept = !isNew || trouble.equals(OF_ANOTHER);
+        Optional<Path> kept =
+                isKept ? DatedCopy.put(data.base(), clock.instant()) : Optional.empty();
         materializer.copyTo(data.base());
         if (isNew) {
             return Optional.empty();
@@ -57,7 +61,7 @@ final class JournalBase {
 
     private static String gap(DatabasePosition base, ChronicleJournal journal) {
         if (!base.follows(journal.id())) {
-            return "of another journal";
+            return OF_ANOTHER;
         }
         return base.appliedIndex() + 1 < journal.firstIndex()
                         || base.appliedIndex() > journal.lastIndex()

@@ -132,6 +132,16 @@ class BadInputIT {
     }
 
     @Test
+    void shouldSayThatTheDiskIsReadOnly() throws IOException {
+        String data = daemon.data().toString();
+        CommandRun.of("mount", "-t", "tmpfs", "disk", data).requireSuccess();
+        Files.createFile(daemon.data(".pmxcfs.lockfile"));
+        CommandRun.of("mount", "-o", "remount,ro", data).requireSuccess();
+        CommandRun run = start(List.of(), daemon.mount(), daemon.data());
+        assertRefusal(run, FAILED, data + ":", "Read-only file system");
+    }
+
+    @Test
     void shouldRefuseAFileInThePlaceOfTheJournal() throws IOException {
         Files.createFile(daemon.data("journal"));
         refused(FAILED, List.of(), daemon.data("journal") + " is a file", "move it");
