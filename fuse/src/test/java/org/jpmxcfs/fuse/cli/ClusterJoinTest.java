@@ -277,6 +277,25 @@ class ClusterJoinTest {
     }
 
     @Test
+    void shouldNotLeaveWhileItIsUnknownWhichTreeItHas() throws Exception {
+        // given
+        DataDirectory data = new DataDirectory(nodeWithGuest("node2"));
+        String token = token("node2", Certificates.fingerprint(member.link().authority()));
+        assertEquals(0, join("node2", token, "--yes", "--port=6000").status());
+        openOnce(data, "node2");
+        Files.writeString(data.mark(), "{");
+
+        // when
+        CommandRun left =
+                CommandRun.of("cluster", "leave", "--to-local", "--data-dir=" + data.path());
+
+        // then
+        assertEquals(1, left.status(), left::toString);
+        assertTrue(left.err().contains(data.mark().toString()), left::toString);
+        assertTrue(NodeState.isMember(data));
+    }
+
+    @Test
     void shouldHaveItsTreeAgainIfItIsSeparatedBeforeItHasThatOfTheCluster() throws Exception {
         // given
         DataDirectory data = new DataDirectory(nodeWithGuest("node2"));

@@ -91,12 +91,7 @@ public final class StoppedNode implements AutoCloseable {
      */
     public static boolean leaveCluster(DataDirectory data, Instant now, Consumer<String> progress)
             throws IOException {
-        // Unless it had a tree of its cluster, even one that it has given up since.
-        boolean hasOwnTree =
-                NodeRecord.of(data).adoption() != null
-                        && isWithoutState(data)
-                        && !MarkFile.open(data.mark())
-                                .isGivenUp(DatabasePosition.indexOf(data.database()));
+        boolean hasOwnTree = NodeRecord.of(data).adoption() != null && !hasClusterTree(data);
         if (!hasOwnTree) {
             continueJournal(data);
             StartDecision alone = Recovery.withDefaults(data, line -> {}).decide(Optional.empty());
@@ -117,6 +112,13 @@ public final class StoppedNode implements AutoCloseable {
             progress.accept("this node keeps its own tree, as it did not get the cluster's");
         }
         return hasOwnTree;
+    }
+
+    /** Whether a member has a tree of its cluster, even one that it has given up since. */
+    private static boolean hasClusterTree(DataDirectory data) throws IOException {
+        MarkFile marks = MarkFile.open(data.mark());
+        return !marks.mark().members().isEmpty()
+                || marks.isGivenUp(DatabasePosition.indexOf(data.database()));
     }
 
     /**
