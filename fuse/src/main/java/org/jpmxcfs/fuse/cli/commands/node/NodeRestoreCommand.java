@@ -28,6 +28,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.systemd.HostName;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.log.DurableFiles;
@@ -174,7 +175,8 @@ final class NodeRestoreCommand extends PrintingCommand {
         boolean isService =
                 plan.changesTree() && systemctl.isRunning() && data.equals(DataDirectory.OF_SYSTEM);
         TreeServices services = new TreeServices(root, isService, "jpmxcfs");
-        services.stop();
+        services.stop(TreeServices.HA);
+        services.stop(List.of(ServiceUnit.ALIAS, ServiceUnit.NAME));
         services.stop(TreeServices.COROSYNC);
         try {
             new NodeRestore(content, root, data, Instant.now(), options::say)
@@ -206,8 +208,7 @@ final class NodeRestoreCommand extends PrintingCommand {
                             .formatted(String.join(", ", missing)));
         }
         if (isService && !isLeftStopped) {
-            installService();
-            services.start();
+            services.startAfter(this::installService);
             if (restored.contains(Part.NAME)) {
                 services.restartNamed();
             }
@@ -235,7 +236,7 @@ final class NodeRestoreCommand extends PrintingCommand {
                         .execute("install");
         if (status != 0) {
             throw new UserException(
-                    "everything is restored, but there is no service that starts it: run 'jpmxcfs service install', then 'systemctl start jpmxcfs'");
+                    "everything is restored, but the service could not be installed: run 'jpmxcfs service install', then 'systemctl start jpmxcfs'");
         }
     }
 
