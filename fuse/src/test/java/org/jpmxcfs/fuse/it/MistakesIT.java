@@ -69,8 +69,11 @@ class MistakesIT {
                 mistake("journal dump --from=99999", "entry 99999 is not in the journal", "--from"),
                 // What cannot be read.
                 wrongUse("log --priority=loud", "emerg, alert", "'loud'", "log --help"),
-                wrongUse("log --grep=(", "Unclosed group near index 1", "log --help"),
-                wrongUse("log -n many", "'many' is not an int", "log --help"),
+                wrongUse(
+                        "log --grep=(",
+                        "'(' is no pattern: Unclosed group near index 1",
+                        "log --help"),
+                wrongUse("log -n many", "'many' is not a whole number", "log --help"),
                 mistake("mount MOUNT/in --read-only", "MOUNT/in lies in the mount MOUNT"),
                 wrongUse("log --since=soon", "'soon' is not a time", "yesterday 9:00"),
                 wrongUse("cluster join --node=b", "give either TOKEN or --token-file=FILE"),

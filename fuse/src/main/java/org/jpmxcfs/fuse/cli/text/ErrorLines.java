@@ -44,6 +44,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         if (!(trouble instanceof UnmatchedArgumentException unmatched)) {
             return FailureText.oneLine(trouble.getMessage())
                     .replaceFirst("cannot convert (.*) to Pattern .*?: ", "$1 is no pattern: ")
+                    .replaceFirst("is not (an int|a long)$", "is not a whole number")
                     .replaceFirst("^Missing required subcommand$", "a command is missing");
         }
         boolean wantsCommand = !trouble.getCommandLine().getSubcommands().isEmpty();
