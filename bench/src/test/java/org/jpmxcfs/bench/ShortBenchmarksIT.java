@@ -40,7 +40,7 @@ class ShortBenchmarksIT {
         // given
         Options shortForm =
                 new OptionsBuilder()
-                        .include("\\.(Encode|Append|Apply|Flush|Submit)Benchmark\\.")
+                        .include("\\.bench\\.jmh\\.(Encode|Append|Apply|Flush|Submit)Benchmark\\.")
                         .mode(Mode.Throughput)
                         .warmupIterations(1)
                         .warmupTime(TimeValue.milliseconds(500))

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -71,6 +72,18 @@ class IpcRestartIT {
             assertEquals(ProcessHandle.current().pid(), lines.get(1).get("pid").asLong());
             JsonNode all = IpcIT.json(Files.readAllBytes(node.mount(".clusterlog"))).get("data");
             assertEquals(2 + 3, all.size(), all::toString); // three starts
+        }
+    }
+
+    @Test
+    void shouldLeaveNothingInSharedMemoryAfterAKill() throws Exception {
+        long pid = node.process().pid();
+        ServingNode.connect(); // and never closed
+        node.kill();
+        CommandRun.of("umount", "--lazy", node.mount().toString()).requireSuccess();
+        serving.start();
+        try (var rings = Files.newDirectoryStream(Path.of("/dev/shm"), "qb-" + pid + "-*")) {
+            assertFalse(rings.iterator().hasNext());
         }
     }
 
