@@ -184,11 +184,13 @@ class MountIT {
         Path small = createFiles("small", 1_000);
         Path large = createFiles("large", 5_000);
 
-        // when as many names are listed in both ways
-        cpuMillisToList(small, 150);
-        cpuMillisToList(large, 30);
-        long smallMillis = cpuMillisToList(small, 150);
-        long largeMillis = cpuMillisToList(large, 30);
+        // when as many names are listed in both ways; in some rounds Java compiles or collects
+        long smallMillis = Long.MAX_VALUE;
+        long largeMillis = Long.MAX_VALUE;
+        for (int round = 0; round < 4; round++) {
+            smallMillis = Math.min(smallMillis, cpuMillisToList(small, 150));
+            largeMillis = Math.min(largeMillis, cpuMillisToList(large, 30));
+        }
 
         // then
         try (Stream<Path> names = Files.list(large)) {
@@ -201,7 +203,7 @@ class MountIT {
         }
         assertTrue(
                 largeMillis < 2.5 * smallMillis + 50,
-                () -> largeMillis + " ms in a large directory, " + smallMillis + " in a small one");
+                largeMillis + " ms in a large directory, " + smallMillis + " in a small one");
     }
 
     @Test

@@ -178,7 +178,9 @@ class ClusterIT {
             assertThrows(AccessDeniedException.class, () -> Files.createFile(alone.path("new")));
             assertThrows(AccessDeniedException.class, () -> Files.delete(file));
             assertEquals(100_000, Files.readString(file).length());
-            assertEquals(0, json(alone.path(".members")).at("/cluster/quorate").asInt());
+            Until.holds(
+                    ".members says it",
+                    () -> json(alone.path(".members")).at("/cluster/quorate").asInt(1) == 0);
             Until.holds("nobody is online", () -> !isOnline(alone, "node1"));
             requireStatusWithoutQuorum(alone);
             patiently(() -> Files.writeString(written, "written meanwhile"));
