@@ -319,7 +319,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- Half of the time the tests wait: for time-outs, processes or the disk. -->
-            <forkCount>3</forkCount>
+            <forkCount>4</forkCount>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.size} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

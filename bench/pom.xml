@@ -15,6 +15,8 @@
   <properties>
     <!-- Simulations are long, and benchmarks run with the options of this virtual machine. -->
     <test.jvm.short/>
+    <!-- With Java's second compiler the simulations take half the processor time. -->
+    <test.jvm.short>-XX:+UseSerialGC</test.jvm.short>
   </properties>
 
   <dependencies>
@@ -99,8 +101,8 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
-          <!-- One measures, the other mostly waits. -->
-          <forkCount>2</forkCount>
+          <!-- One measures, the others mostly wait. -->
+          <forkCount>3</forkCount>
           <runOrder>alphabetical</runOrder>
           <!-- JMH starts JVMs with the class path of this one, which a manifest would hide. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>

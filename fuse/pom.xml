@@ -249,8 +249,8 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
-          <!-- Four at a time: each mounts in a directory of its own, and mostly waits. -->
-          <forkCount>4</forkCount>
+          <!-- Six at a time: each mounts in a directory of its own, and mostly waits. -->
+          <forkCount>6</forkCount>
           <!-- The same order everywhere, with most of the long ones early. -->
           <runOrder>alphabetical</runOrder>
           <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->

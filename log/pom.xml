@@ -30,13 +30,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Two at a time: the longest ones wait for disks and other processes. -->
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <!-- Tests of other modules draw random entries with this module's tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -320,7 +320,7 @@ run_tests() {
     ((EUID == 0)) || say "not root: the tests that mount a file system cannot run"
     [[ $tests == whole ]] || say "this is the short suite; 'fuse/bin/jpmxcfs test --all' runs the whole one"
     say "running the tests with Maven and Java $java_version; the whole output goes to $log"
-    run_maven verify --fail-at-end -Dmaven.test.failure.ignore=true "$@" | show_tests "$log" || status=$?
+    run_maven verify --threads=2 --fail-at-end -Dmaven.test.failure.ignore=true "$@" | show_tests "$log" || status=$?
     give_to_owner
     summarize_tests "$log" "$status"
 }

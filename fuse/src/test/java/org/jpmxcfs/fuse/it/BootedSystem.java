@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Lan;
 
 /**
@@ -99,7 +100,7 @@ final class BootedSystem implements AutoCloseable {
         makeRoot();
         makeInstalled();
         BootedSystem system = layered("" + KEPT, shared, log, "--private-network");
-        system.putClassArchive();
+        system.putClassArchives();
         system.bootOrClose();
         return system;
     }
@@ -120,6 +121,10 @@ final class BootedSystem implements AutoCloseable {
         Files.writeString(
                 system.file("/etc/hosts"),
                 "127.0.0.1 localhost\n%s %s\n".formatted(host.address(), name));
+        Files.writeString(
+                system.file("/etc/default/jpmxcfs"),
+                "JPMXCFS_JAVA_OPTS=\"%s\"\n".formatted(Cluster.SMALL),
+                StandardOpenOption.APPEND);
         system.bootOrClose();
         return system;
     }
@@ -133,15 +138,16 @@ final class BootedSystem implements AutoCloseable {
     }
 
     /**
-     * Spares the package, when it is installed, making the archive that a single node uses: most
-     * starts are over before it would be there, and need twice the processor time without it.
+     * Spares the package, when it is installed, making the archives of a single node and of
+     * Corosync: most starts are over before these would be there, and need twice the processor time
+     * without them.
      */
-    private void putClassArchive() throws IOException {
+    private void putClassArchives() throws IOException {
         Path archives = INSTALLED.resolve(CLASS_ARCHIVES);
         if (Files.isDirectory(archives)) {
             Path there = Files.createDirectories(root.resolve(CLASS_ARCHIVES));
-            String copy = "cp --archive \"$0\"/classes-??.jsa* \"$1\" 2>/dev/null || true";
-            CommandRun.of("sh", "-c", copy, archives + "", there + "");
+            String copy = "cp --archive \"$0\"/classes-??{,-corosync}.jsa* \"$1\" || true";
+            CommandRun.of("bash", "-c", copy, archives + "", there + "");
         }
     }
 

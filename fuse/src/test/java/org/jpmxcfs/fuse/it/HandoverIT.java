@@ -44,7 +44,7 @@ class HandoverIT {
 
     @Test
     void shouldServeClientsThroughRestartsOfASingleNode() throws Exception {
-        SystemdIT.makeNewerPackage(shared);
+        NewerPackage.ofTheSameBuild(shared);
         system.sh("systemctl start jpmxcfs");
         serveThrough(
                 RESTARTS, RESTART, "apt-get install -y --no-install-recommends /shared/newer.deb");

@@ -34,7 +34,7 @@ class KilledMemberIT {
     void makeCluster() throws IOException {
         machines = BootedNodes.of(KilledMemberIT.class, NODES);
         HandoverClients.share(machines.shared(""));
-        SystemdIT.makeNewerPackage(machines.shared(""));
+        NewerPackage.ofTheSameBuild(machines.shared(""));
         for (int i = 1; i <= NODES; i++) {
             BootedSystem node = machines.boot(i, "node" + i);
             if (i == 1) {

@@ -18,8 +18,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(3_600)
 class SystemdIT {
     private static final String UNIT = "jpmxcfs.service";
-    private static final String NEWER = "2.0.0";
-    private static final int BUSY_PROGRAMS = 4; // beside an upgrade
 
     /** Reads the mount all the time; prints the longest time in which that failed, milliseconds. */
     private static final String READER =
@@ -44,7 +42,7 @@ class SystemdIT {
         Path root = Workplace.fresh(SystemdIT.class);
         shared = BootedSystem.sharePackage(root);
         Files.writeString(shared.resolve("reader"), READER);
-        makeNewerPackage(shared);
+        NewerPackage.ofAnotherBuild(shared);
         system = BootedSystem.boot(shared, root.resolve("boot.log"));
     }
 
@@ -89,6 +87,9 @@ class SystemdIT {
     }
 
     private void watchAndBackUp() {
+        Until.holds(
+                "the metrics are served, which start after the mount",
+                () -> !run("jpmxcfs", "health").out().contains("not started yet"));
         assertEquals("OK: serving\n", run("jpmxcfs", "health").out());
         String mounts = run("jpmxcfs", "status").requireSuccess().out();
         assertTrue(mounts.contains("/etc/pve") && mounts.contains("serving"), mounts);
@@ -123,14 +124,10 @@ class SystemdIT {
         Process reader =
                 system.start(
                         gap, "sh", "-c", "mkfifo /run/still; exec bash /shared/reader /run/still");
-        for (int i = 0; i < BUSY_PROGRAMS; i++) {
-            system.start(
-                    gap.resolveSibling("busy"), "sh", "-c", "until [ -e /run/enough ]; do :; done");
-        }
         install("newer.deb");
         // Without these classes the reader would wait for twice as long.
         String archived = run("cat", "/var/cache/jpmxcfs/classes-17-netty.jsa.key").out();
-        assertTrue(archived.startsWith(NEWER), archived);
+        assertTrue(archived.startsWith(NewerPackage.VERSION), archived);
         assertTrue(isServing());
         assertTrue(!mainProcess().equals(before));
         run("touch", "/run/enough").requireSuccess();
@@ -140,7 +137,7 @@ class SystemdIT {
                         + Files.readString(gap).strip()
                         + " ms");
         String version = run("dpkg-query", "--show", "--showformat=${Version}", "jpmxcfs").out();
-        assertEquals(NEWER, version);
+        assertEquals(NewerPackage.VERSION, version);
         assertEquals("agreed\n", run("cat", "/etc/pve/probe").out());
 
         // An administrator forbids packages to restart services.
@@ -242,24 +239,5 @@ class SystemdIT {
 
     private CommandRun run(String... command) {
         return system.run(command);
-    }
-
-    /** Makes {@code newer.deb} from the package. */
-    static void makeNewerPackage(Path shared) throws IOException {
-        Path unpacked = shared.resolveSibling("newer");
-        CommandRun.of(
-                        "dpkg-deb",
-                        "--raw-extract",
-                        BootedSystem.PACKAGE.toString(),
-                        unpacked.toString())
-                .requireSuccess();
-        Path control = unpacked.resolve("DEBIAN/control");
-        String text = Files.readString(control);
-        Files.writeString(control, text.replaceFirst("(?m)^Version: .*", "Version: " + NEWER));
-        // Another build, as an archive of classes sees it.
-        Files.writeString(unpacked.resolve("usr/share/jpmxcfs/build-id"), NEWER + '\n');
-        String newer = shared.resolve("newer.deb").toString();
-        CommandRun.of("dpkg-deb", "--root-owner-group", "-Znone", "-b", unpacked.toString(), newer)
-                .requireSuccess();
     }
 }

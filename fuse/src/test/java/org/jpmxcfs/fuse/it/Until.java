@@ -21,16 +21,17 @@ public final class Until {
 
     /** The same, where the text is made only for the failure. */
     public static void holds(Supplier<String> what, Callable<Boolean> condition) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        long begin = System.nanoTime();
+        long first = System.nanoTime();
+        long begin = first;
         while (!holdsNow(condition)) {
             long end = System.nanoTime();
-            if (end - deadline > 0) {
+            if (end - first > LIMIT.toNanos()) {
                 throw new AssertionError("not within " + LIMIT.toSeconds() + " s: " + what.get());
             }
-            // What is waited for needs the processor more than a look that runs a command.
-            long pause = Math.max(PAUSE_NANOS_MIN, 4 * (end - begin));
-            LockSupport.parkNanos(Math.min(pause, PAUSE_NANOS_MAX));
+            // What is waited for needs the processor more than a look that runs a command. A
+            // long wait may end a twentieth later.
+            long pause = Math.max(4 * (end - begin), (end - first) / 20);
+            LockSupport.parkNanos(Math.min(Math.max(PAUSE_NANOS_MIN, pause), PAUSE_NANOS_MAX));
             begin = System.nanoTime();
         }
     }
