@@ -1,8 +1,10 @@
 package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.SyncRule.SyncDelay;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +124,23 @@ class GroupSyncTest {
             // then
             Samples.await(() -> journal.syncedIndex() == 2);
         }
+    }
+
+    @Test
+    void shouldConfirmNoSyncOnceTheJournalHasFailed() throws Exception {
+        // given
+        ChronicleJournal journal = open(10, 10);
+        Samples.append(journal, 1);
+        journal.sync(1);
+
+        // when a new segment cannot begin, because a mark cannot be deleted
+        Files.createDirectories(directory.resolve(JournalDirectory.REPAIRED).resolve("x"));
+        assertThrows(JournalException.class, () -> journal.restartAt(2));
+
+        // then
+        JournalException refused = assertThrows(JournalException.class, () -> journal.sync(1));
+        assertEquals(JournalException.Reason.FAILED, refused.reason());
+        assertThrows(JournalException.class, journal::close);
     }
 
     private ChronicleJournal open(int windowMillis, int delayMillis) throws Exception {
