@@ -112,6 +112,17 @@ class AuditChainTest {
     }
 
     @Test
+    void shouldFindOneEntryMoreGoneThanRetentionHasDropped() throws Exception {
+        write();
+        try (ChronicleJournal journal = open()) {
+            journal.dropBefore(PER_SEGMENT + 1);
+        }
+        assertEquals(
+                Optional.of("entries 600 to 600 are missing at the beginning"),
+                verify(PER_SEGMENT - 1, List.of()).fault());
+    }
+
+    @Test
     void shouldFindARewrittenTail() throws Exception {
         write();
         try (ChronicleJournal journal = open()) {
