@@ -190,6 +190,19 @@ class FileGroupTest {
     }
 
     @Test
+    void shouldNotCommitARowThatIsNotInTheLeadersState() {
+        follow();
+        MemoryTree other = new MemoryTree(1, 0, 0);
+        other.apply(1, 500, FileChange.create("h"));
+        other.rows().forEach(row -> deliver(LOW, new DcdbMessage.Update(1, EPOCH, row)));
+
+        List<Call> effects = deliver(LOW, complete());
+
+        assertFalse(effects.stream().anyMatch(e -> e.is("commitTransfer")));
+        leave(effects);
+    }
+
+    @Test
     void shouldStayAwayLongerWhenLeavingHasBecomeAHabit() {
         List<Long> pauses = new ArrayList<>();
         for (int i = 0; i < 7; i++) {
