@@ -65,6 +65,22 @@ class RrdArchiveTest {
     }
 
     @Test
+    void shouldCreateFilesItselfWhenRrdcachedMayOnlyUpdateThem() throws Exception {
+        // given
+        NativeParts.requireProgram(RRDCACHED, "rrdcached");
+        Process daemon = startRrdcached("-P", "UPDATE,FLUSH");
+        try {
+            // when
+            writeSamples("--daemon", "unix:" + directory.resolve("s"));
+            // then
+            assertTrue(lastUpdate("pve-node-9.0/n1") < now - 300, "rrdcached holds them back");
+        } finally {
+            stop(daemon);
+        }
+        assertReadable();
+    }
+
+    @Test
     void shouldFollowRrdcachedWhenItIsRestartedAndWhenItEnds() throws Exception {
         // given
         NativeParts.requireProgram(RRDCACHED, "rrdcached");
@@ -207,24 +223,24 @@ class RrdArchiveTest {
         return output;
     }
 
-    private Process startRrdcached() throws Exception {
+    private Process startRrdcached(String... socketOptions) throws Exception {
         Path socket = directory.resolve("s");
         Files.deleteIfExists(socket);
-        Process daemon =
+        ProcessBuilder builder =
                 new ProcessBuilder(
-                                RRDCACHED,
-                                "-g",
-                                "-B",
-                                "-R",
-                                "-F",
-                                "-b",
-                                directory.toString(),
-                                "-l",
-                                "unix:" + socket,
-                                "-p",
-                                directory.resolve("pid").toString())
-                        .inheritIO()
-                        .start();
+                        RRDCACHED,
+                        "-g",
+                        "-B",
+                        "-R",
+                        "-F",
+                        "-b",
+                        directory.toString(),
+                        "-l",
+                        "unix:" + socket,
+                        "-p",
+                        directory.resolve("pid").toString());
+        builder.command().addAll(1, List.of(socketOptions)); // they hold for later sockets
+        Process daemon = builder.inheritIO().start();
         while (daemon.isAlive() && !Files.exists(socket)) {
             Thread.onSpinWait();
         }
