@@ -383,6 +383,21 @@ class AdoptionPlanTest {
     }
 
     @Test
+    void shouldBringNothingThatRefersToAnUnclearGuest() throws IOException {
+        // given a copy, restored from a backup
+        write(old, "ha/resources.cfg", "vm: 100\n\tstate started\n");
+        write(now, "nodes/node1/qemu-server/300.conf", VM.replace("vm-100-", "vm-300-"));
+
+        // when
+        AdoptionPlan plan = plan(Map.of());
+        plan.carryOut(edit -> {});
+
+        // then
+        assertEquals(1, plan.unclear().size());
+        assertFalse(now.read("ha/resources.cfg").isPresent());
+    }
+
+    @Test
     void shouldLeaveOutAGuestThatIsNotWanted() throws IOException {
         // given
         write(now, "nodes/node1/lxc/100.conf", "hostname: first\n");
