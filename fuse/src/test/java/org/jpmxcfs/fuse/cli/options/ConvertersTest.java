@@ -74,6 +74,14 @@ class ConvertersTest {
     }
 
     @Test
+    void shouldTakeATimeUpToItsLimit() {
+        Converters.ToSyncWindow window = new Converters.ToSyncWindow();
+
+        assertEquals(Duration.ofMinutes(1), window.convert("1m"));
+        assertThrows(TypeConversionException.class, () -> window.convert("60001ms"));
+    }
+
+    @Test
     void shouldServeNothingUnlessItIsAskedFor() {
         assertNull(parse("/mnt/pve").web);
     }
