@@ -8,6 +8,7 @@ import java.util.List;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
+import org.sqlite.SQLiteConfig;
 
 /** Checks a whole database, of ours or of pmxcfs, without changing it. */
 public final class DatabaseCheck {
@@ -22,6 +23,10 @@ public final class DatabaseCheck {
                     + " OR typeof(name) <> 'text' OR typeof(data) NOT IN ('blob', 'null', 'text')"
                     + " LIMIT "
                     + FINDINGS_MAX;
+
+    private static final String SELECT_DEFINITIONS =
+            "SELECT sql FROM sqlite_master WHERE type = 'table'"
+                    + " AND (name = 'tree' OR name GLOB 'jpmxcfs_*')";
 
     private final List<Finding> findings = new ArrayList<>();
 
@@ -56,6 +61,14 @@ public final class DatabaseCheck {
             if (!line.equals("ok")) {
                 findings.add(Finding.damage(line));
             }
+        }
+        // A read-only connection does not parse the constraints of tables, but a start does.
+        try (Connection memory = new SQLiteConfig().createConnection("jdbc:sqlite:")) {
+            for (String definition : Schema.strings(connection, SELECT_DEFINITIONS)) {
+                SqliteConnections.execute(memory, definition);
+            }
+        } catch (SQLException e) {
+            findings.add(Finding.damage("a table's definition is wrong: " + e.getMessage()));
         }
     }
 

@@ -138,6 +138,21 @@ class DamageTest {
     }
 
     @Test
+    void shouldFindADamagedConstraintThatWouldStopAStart() throws IOException {
+        // given in each copy, as free space may hold an old one
+        String bytes = Files.readString(file(), StandardCharsets.ISO_8859_1);
+        String damaged = bytes.replace("typeof(parent)", "typeof(pareft)");
+        Files.writeString(file(), damaged, StandardCharsets.ISO_8859_1);
+
+        // when
+        String findings = DatabaseCheck.check(file()).toString();
+
+        // then
+        assertTrue(findings.contains("no such column: pareft"), findings);
+        assertThrows(StoreException.class, this::open);
+    }
+
+    @Test
     void shouldFindEveryFlippedBitThatMatters() throws IOException {
         // given
         byte[] intact = Files.readAllBytes(file());
