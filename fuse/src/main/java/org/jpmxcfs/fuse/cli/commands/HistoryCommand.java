@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.cli.options.ChangeOptions;
@@ -35,8 +36,10 @@ import org.jpmxcfs.fuse.history.FastExport;
 import org.jpmxcfs.fuse.history.GitStream;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
+import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.history.TimeText;
 import org.jpmxcfs.fuse.history.audit.RedactedEntries;
+import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -48,6 +51,8 @@ import org.jpmxcfs.materializer.history.OverwrittenChange;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.views.Guest;
+import org.jpmxcfs.materializer.views.GuestPath;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -442,5 +447,48 @@ public final class HistoryCommand extends PrintingCommand {
         err.printf(
                 "%d commits up to entry %d; continue later with --since=%d%n",
                 exported.commitCount(), exported.index(), exported.index());
+    }
+
+    /** Finds the configuration of a guest by its id, its name, or a name that it once had. */
+    private static final class GuestSearch {
+        private GuestSearch() {}
+
+        static Optional<String> find(
+                String idOrName, OpenPast past, LiveHistory history, ProgressListener progress)
+                throws IOException {
+            Moment now = Moment.after(past.timeline().lastIndex());
+            try (PastState state = past.at(now, progress)) {
+                for (Guest guest : state.tree().guests().list()) {
+                    String path = guest.path().toString();
+                    byte[] config = state.content(path).orElse(new byte[0]);
+                    if (has(idOrName, path, config)) {
+                        return Optional.of(path);
+                    }
+                }
+            }
+            ChangeFilter ofGuests = ChangeFilter.ALL.of(path -> GuestPath.parse(path) != null);
+            List<PathChange> changes =
+                    new EditSearch(history, "nodes")
+                            .newest(Long.MAX_VALUE, Integer.MAX_VALUE, ofGuests);
+            AtomicReference<String> found = new AtomicReference<>();
+            EditContents.forEach(
+                    past.timeline(),
+                    changes,
+                    progress,
+                    (change, file) -> {
+                        byte[] config = file.after() == null ? file.before() : file.after();
+                        if (config != null && has(idOrName, change.place(), config)) {
+                            found.set(change.place());
+                        }
+                    });
+            return Optional.ofNullable(found.get());
+        }
+
+        private static boolean has(String idOrName, String path, byte[] config) {
+            GuestPath guest = GuestPath.parse(path);
+            return guest != null
+                    && (Long.toString(guest.id()).equals(idOrName)
+                            || GuestDefinition.of(config).name().equals(idOrName));
+        }
     }
 }
