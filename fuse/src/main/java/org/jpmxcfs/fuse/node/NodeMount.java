@@ -151,7 +151,7 @@ final class NodeMount implements AutoCloseable {
         };
     }
 
-    /** The files that tell Proxmox's clients whether the mount answers or is about to stop. */
+    /** The files that show Proxmox's clients whether the mount answers or is about to stop. */
     RunFiles runFiles() {
         return runFiles;
     }

@@ -47,7 +47,7 @@ class ConformanceIT {
         place = Workplace.fresh(getClass());
     }
 
-    /** Who speaks with the kernel. */
+    /** The binding that serves the mount. */
     String binding() {
         return "libfuse";
     }

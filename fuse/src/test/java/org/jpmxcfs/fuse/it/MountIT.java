@@ -40,7 +40,7 @@ class MountIT {
         daemon = Daemon.of(getClass()).with("--binding", binding());
     }
 
-    /** Who speaks with the kernel. */
+    /** The binding that serves the mount. */
     String binding() {
         return "libfuse";
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 class TortureIT {
     private static final int KILLS = 10; // for each binding
 
-    /** Who speaks with the kernel. */
+    /** The binding that serves the mount. */
     String binding() {
         return "libfuse";
     }
