@@ -230,7 +230,7 @@ public final class HistoryCommand extends PrintingCommand {
         Optional<String> guest = Optional.empty();
         if (!name.contains("/")) {
             try (ProgressLine progress = reading()) {
-                guest = GuestSearch.find(name, open, history, progress);
+                guest = findGuest(name, open, history, progress);
             }
         }
         if (guest.isEmpty()) {
@@ -450,45 +450,41 @@ public final class HistoryCommand extends PrintingCommand {
     }
 
     /** Finds the configuration of a guest by its id, its name, or a name that it once had. */
-    private static final class GuestSearch {
-        private GuestSearch() {}
-
-        static Optional<String> find(
-                String idOrName, OpenPast past, LiveHistory history, ProgressListener progress)
-                throws IOException {
-            Moment now = Moment.after(past.timeline().lastIndex());
-            try (PastState state = past.at(now, progress)) {
-                for (Guest guest : state.tree().guests().list()) {
-                    String path = guest.path().toString();
-                    byte[] config = state.content(path).orElse(new byte[0]);
-                    if (has(idOrName, path, config)) {
-                        return Optional.of(path);
-                    }
+    private static Optional<String> findGuest(
+            String idOrName, OpenPast past, LiveHistory history, ProgressListener progress)
+            throws IOException {
+        Moment now = Moment.after(past.timeline().lastIndex());
+        try (PastState state = past.at(now, progress)) {
+            for (Guest guest : state.tree().guests().list()) {
+                String path = guest.path().toString();
+                byte[] config = state.content(path).orElse(new byte[0]);
+                if (isGuest(idOrName, path, config)) {
+                    return Optional.of(path);
                 }
             }
-            ChangeFilter ofGuests = ChangeFilter.ALL.of(path -> GuestPath.parse(path) != null);
-            List<PathChange> changes =
-                    new EditSearch(history, "nodes")
-                            .newest(Long.MAX_VALUE, Integer.MAX_VALUE, ofGuests);
-            AtomicReference<String> found = new AtomicReference<>();
-            EditContents.forEach(
-                    past.timeline(),
-                    changes,
-                    progress,
-                    (change, file) -> {
-                        byte[] config = file.after() == null ? file.before() : file.after();
-                        if (config != null && has(idOrName, change.place(), config)) {
-                            found.set(change.place());
-                        }
-                    });
-            return Optional.ofNullable(found.get());
         }
+        ChangeFilter ofGuests = ChangeFilter.ALL.of(path -> GuestPath.parse(path) != null);
+        List<PathChange> changes =
+                new EditSearch(history, "nodes")
+                        .newest(Long.MAX_VALUE, Integer.MAX_VALUE, ofGuests);
+        AtomicReference<String> found = new AtomicReference<>();
+        EditContents.forEach(
+                past.timeline(),
+                changes,
+                progress,
+                (change, file) -> {
+                    byte[] config = file.after() == null ? file.before() : file.after();
+                    if (config != null && isGuest(idOrName, change.place(), config)) {
+                        found.set(change.place());
+                    }
+                });
+        return Optional.ofNullable(found.get());
+    }
 
-        private static boolean has(String idOrName, String path, byte[] config) {
-            GuestPath guest = GuestPath.parse(path);
-            return guest != null
-                    && (Long.toString(guest.id()).equals(idOrName)
-                            || GuestDefinition.of(config).name().equals(idOrName));
-        }
+    private static boolean isGuest(String idOrName, String path, byte[] config) {
+        GuestPath guest = GuestPath.parse(path);
+        return guest != null
+                && (Long.toString(guest.id()).equals(idOrName)
+                        || GuestDefinition.of(config).name().equals(idOrName));
     }
 }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.http.metrics;
 
 import io.prometheus.metrics.config.EscapingScheme;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -49,6 +50,8 @@ public final class NodeMetrics {
     private final ExpositionFormatWriter openMetrics = OpenMetricsTextFormatWriter.create();
     private final Counter mutations;
     private final DistributionDataPoint times;
+    // Looked up once, because nearly every mutation succeeds.
+    private final Map<String, CounterDataPoint> done = new ConcurrentHashMap<>();
 
     public NodeMetrics(String nodeName, String version, Materializer materializer) {
         mutations =
@@ -59,7 +62,7 @@ public final class NodeMetrics {
                         .withoutExemplars()
                         .register(registry);
         for (Class<?> type : Mutation.class.getPermittedSubclasses()) {
-            mutations.initLabelValues(kindOf(type), DONE);
+            done.put(kindOf(type), mutations.labelValues(kindOf(type), DONE));
         }
         times = histogram(TIMES, "Time from submitting a mutation until its outcome is known.");
         Info.builder()
@@ -126,9 +129,13 @@ public final class NodeMetrics {
     public void count(Mutation mutation, Outcome outcome, long nanos) {
         try {
             observe(times, nanos);
-            String result =
-                    outcome.isDone() ? DONE : outcome.refusal().name().toLowerCase(Locale.ROOT);
-            mutations.labelValues(kindOf(mutation.getClass()), result).inc();
+            String kind = kindOf(mutation.getClass());
+            if (outcome.isDone()) {
+                done.get(kind).inc();
+            } else {
+                String refusal = outcome.refusal().name().toLowerCase(Locale.ROOT);
+                mutations.labelValues(kind, refusal).inc();
+            }
         } catch (RuntimeException e) {
             // The change is made, so the caller must get its outcome.
             LOG.warn("cannot count a change in the metrics: {}", e.toString(), e);
