@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1_200)
 class PackageIT {
     private static final String ALIAS = "etc/systemd/system/pve-cluster.service";
+    private static final String UNCOMPRESSED = "DPKG_DEB_COMPRESSOR_TYPE=none";
 
     private Path root;
 
@@ -44,16 +45,19 @@ class PackageIT {
     @Test
     void shouldMakeAPackageAndATarballThatRunOutsideOfTheCheckout() throws IOException {
         // given: the build that runs this test has made the application
-        Path maven = Files.createDirectory(root.resolve("path")).resolve("mvn");
-        Files.createSymbolicLink(maven, Path.of("/bin/true"));
-        String path = "PATH=" + maven.getParent() + ":" + System.getenv("PATH");
-
+        String path = pathWithout("mvn");
         Path built = Path.of("target/jpmxcfs/built");
         String digest = Files.exists(built) ? Files.readString(built) : "";
 
         // when
         CommandRun made =
-                CommandRun.of("env", path, "bin/jpmxcfs", "package", root.resolve("made") + "");
+                CommandRun.of(
+                        "env",
+                        path,
+                        UNCOMPRESSED,
+                        "bin/jpmxcfs",
+                        "package",
+                        root.resolve("made") + "");
         // The command takes the present sources for those of this application.
         Files.writeString(built, digest);
 
@@ -64,6 +68,13 @@ class PackageIT {
         String version = CommandRun.of("dpkg-deb", "--field", files.get(0), "Version").out();
         installRunAndRemove(files.get(0), version.strip());
         unpackAndRun(files.get(1), version.strip());
+    }
+
+    /** An assignment of the variable {@code PATH} with which this program does nothing. */
+    private String pathWithout(String program) throws IOException {
+        Path directory = Files.createTempDirectory(root, "path");
+        Files.createSymbolicLink(directory.resolve(program), Path.of("/bin/true"));
+        return "PATH=" + directory + ":" + System.getenv("PATH");
     }
 
     private void installRunAndRemove(String debianPackage, String version) throws IOException {
@@ -80,6 +91,7 @@ class PackageIT {
         requireUnit(system);
         stayDisabledAtAFirstBoot(system);
 
+        Files.writeString(system.resolve("usr/share/jpmxcfs/classes-17.jsa"), "made by a mount");
         Path pmxcfs = removeFromARescueSystem(system);
         assertEquals("the original", Files.readString(pmxcfs));
         Files.delete(pmxcfs);
@@ -189,8 +201,10 @@ class PackageIT {
                                         + " --move-stray $JPMXCFS_OPTIONS"));
     }
 
-    private String[] mountCommand(String program, Path mount) {
+    private String[] mountCommand(String program, Path mount) throws IOException {
         return new String[] {
+            "env",
+            pathWithout("ionice"), // which would make an archive of classes behind the mount
             program,
             "mount",
             mount.toString(),
