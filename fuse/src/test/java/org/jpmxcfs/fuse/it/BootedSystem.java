@@ -35,18 +35,18 @@ final class BootedSystem implements AutoCloseable {
     private static final Path INSTALLED = Path.of("target/installed").toAbsolutePath();
 
     /**
-     * What the package changes in a system, with the archives of loaded classes of all engines, so
-     * that no node has to make its own. Like Proxmox's, it starts Corosync only where that is
-     * configured.
+     * What the package changes in a system, with the archives of loaded classes of a single node
+     * and of the own engine. The few starts with Corosync do with the first. Like Proxmox's, the
+     * system starts Corosync only where that is configured.
      */
     private static final String INSTALL =
             """
             set -e
             dpkg --install /run/jpmxcfs.deb
             mkdir -p /run/member/cluster
-            echo 'ring0_addr: 192.0.2.1' >/run/corosync.conf
-            for engine in --local --data-dir=/run/member --corosync-conf=/run/corosync.conf; do
-                jpmxcfs --make-class-archive $engine || true # all works without
+            for engine in --local --data-dir=/run/member; do
+                # All works without.
+                JPMXCFS_JAVA_OPTS=-XX:TieredStopAtLevel=1 jpmxcfs --make-class-archive $engine || true
             done
             rm -f /etc/corosync/corosync.conf
             mkdir -p /etc/systemd/system/corosync.service.d /etc/ssh
@@ -55,6 +55,16 @@ final class BootedSystem implements AutoCloseable {
             """;
 
     private static final String CLASS_ARCHIVES = "var/cache/jpmxcfs";
+
+    /** Units that take processor time, or the lock of apt, and that no test needs. */
+    private static final List<String> MASKED =
+            List.of(
+                    "apt-daily.timer",
+                    "apt-daily-upgrade.timer",
+                    "console-getty.service",
+                    "ldconfig.service",
+                    "systemd-journal-catalog-update.service",
+                    "systemd-logind.service");
 
     private static final Set<String> BOOTED = Set.of("running", "degraded");
 
@@ -121,10 +131,6 @@ final class BootedSystem implements AutoCloseable {
         Files.writeString(
                 system.file("/etc/hosts"),
                 "127.0.0.1 localhost\n%s %s\n".formatted(host.address(), name));
-        Files.writeString(
-                system.file("/etc/default/jpmxcfs"),
-                "JPMXCFS_JAVA_OPTS=\"%s\"\n".formatted(Cluster.SMALL),
-                StandardOpenOption.APPEND);
         system.bootOrClose();
         return system;
     }
@@ -134,21 +140,36 @@ final class BootedSystem implements AutoCloseable {
         requireTools();
         makeRoot();
         makeInstalled();
-        return layered(INSTALLED + ":" + KEPT, shared, log, network);
+        BootedSystem system = layered(INSTALLED + ":" + KEPT, shared, log, network);
+        system.makeNoClassArchivesLater();
+        Files.writeString(
+                system.file("/etc/default/jpmxcfs"),
+                "JPMXCFS_JAVA_OPTS=\"%s\"\n".formatted(Cluster.SMALL),
+                StandardOpenOption.APPEND);
+        return system;
     }
 
     /**
-     * Spares the package, when it is installed, making the archives of a single node and of
-     * Corosync: most starts are over before these would be there, and need twice the processor time
-     * without them.
+     * Spares the package, when it is installed, making the archive of a single node: most starts
+     * are over before it would be there, and need twice the processor time without it.
      */
     private void putClassArchives() throws IOException {
         Path archives = INSTALLED.resolve(CLASS_ARCHIVES);
         if (Files.isDirectory(archives)) {
             Path there = Files.createDirectories(root.resolve(CLASS_ARCHIVES));
-            String copy = "cp --archive \"$0\"/classes-??{,-corosync}.jsa* \"$1\" || true";
+            String copy = "cp --archive \"$0\"/classes-??.jsa* \"$1\" || true";
             CommandRun.of("bash", "-c", copy, archives + "", there + "");
         }
+    }
+
+    /**
+     * Skips the units in which the package and the service make archives of loaded classes behind
+     * their work. Each takes seconds of processor time, and the test is over before it pays.
+     */
+    void makeNoClassArchivesLater() throws IOException {
+        Path settings = file("/etc/systemd/system/jpmxcfs-classes-.service.d/skip.conf");
+        Files.createDirectories(settings.getParent());
+        Files.writeString(settings, "[Unit]\nConditionPathExists=!/\n");
     }
 
     /** What is in these directories, the first on top, with all changes in memory. */
@@ -158,6 +179,9 @@ final class BootedSystem implements AutoCloseable {
         Path root = Files.createDirectory(log.resolveSibling("system"));
         CommandRun.of("mount", "-t", "tmpfs", "changes", changes + "").requireSuccess();
         mountLayers(lower, changes, root);
+        // Each run of apt would read the list of all of Debian's packages.
+        CommandRun.of("find", root + "/var/lib/apt/lists", "-type", "f", "-delete")
+                .requireSuccess();
         return new BootedSystem(root, shared, log, network);
     }
 
@@ -209,6 +233,7 @@ final class BootedSystem implements AutoCloseable {
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile());
+        MASKED.forEach(unit -> builder.command().add("systemd.mask=" + unit));
         builder.environment().put("SYSTEMD_NSPAWN_UNIFIED_HIERARCHY", "1");
         container = builder.start();
         try {
@@ -339,7 +364,7 @@ final class BootedSystem implements AutoCloseable {
     /** Installs the package once for each build of it. */
     private static void makeInstalled() throws IOException {
         Path made = INSTALLED.resolveSibling("installed.package");
-        String wanted = Files.getLastModifiedTime(PACKAGE) + "";
+        String wanted = Files.getLastModifiedTime(PACKAGE) + "\n" + INSTALL;
         once(
                 INSTALLED.resolveSibling("installed.lock"),
                 () -> {

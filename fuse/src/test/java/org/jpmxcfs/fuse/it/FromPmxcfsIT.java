@@ -103,6 +103,7 @@ class FromPmxcfsIT {
                 shared.resolve("jpmxcfs_1.deb"),
                 StandardCopyOption.COPY_ATTRIBUTES);
         system = BootedSystem.boot(shared, root.resolve("boot.log"));
+        system.makeNoClassArchivesLater();
         type(NODE);
     }
 

@@ -29,7 +29,7 @@ class SystemdIT {
                     ((now - last <= longest)) || longest=$((now - last))
                     last=$now
                 fi
-                read -r -t 0.002 <>"$1" || true
+                read -r -t 0.02 <>"$1" || true
             done
             echo $((longest / 1000))
             """;
@@ -49,6 +49,7 @@ class SystemdIT {
     @Test
     void shouldServeThroughItsWholeLifeAsAPackage() throws Exception {
         installAndStart();
+        system.makeNoClassArchivesLater();
         comeBackAfterAKill();
         watchAndBackUp();
         serveAsAMember();
@@ -144,7 +145,7 @@ class SystemdIT {
         String after = mainProcess();
         write("/usr/sbin/policy-rc.d", "#!/bin/sh\\nexit 101");
         run("chmod", "+x", "/usr/sbin/policy-rc.d").requireSuccess();
-        install("jpmxcfs.deb");
+        install("newer.deb");
         assertEquals(after, mainProcess());
         run("rm", "/usr/sbin/policy-rc.d").requireSuccess();
     }
@@ -211,13 +212,7 @@ class SystemdIT {
     }
 
     private void install(String name) {
-        run(
-                        "apt-get",
-                        "install",
-                        "-y",
-                        "--allow-downgrades",
-                        "--no-install-recommends",
-                        "/shared/" + name)
+        run("apt-get", "install", "-y", "--reinstall", "--no-install-recommends", "/shared/" + name)
                 .requireSuccess();
     }
 
