@@ -36,6 +36,27 @@ final class BootedNodes implements AutoCloseable {
         return system;
     }
 
+    /**
+     * Boots the machines {@code node1} and so on, which serve a cluster of the own engine.
+     *
+     * @param start the script that starts the service on each
+     */
+    List<BootedSystem> bootCluster(int count, String start) throws IOException {
+        List<BootedSystem> nodes = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            BootedSystem node = boot(i, "node" + i);
+            if (i == 1) {
+                node.sh("jpmxcfs cluster create home");
+            } else {
+                String token = nodes.get(0).sh("jpmxcfs cluster invite node" + i);
+                node.sh("jpmxcfs cluster join " + token.lines().findFirst().orElseThrow());
+            }
+            node.sh(start);
+            nodes.add(node);
+        }
+        return nodes;
+    }
+
     /** The place in the network of the machine with this number. */
     Lan.Host host(int number) {
         return lan.host(number);
