@@ -40,7 +40,9 @@ my $manager = 'priv/lock/ha_manager_lock';
 must(mkdir($lock), 'lock');
 my $manages = mkdir $manager; # one of the nodes does
 
-until (-e '/run/enough') {
+my $is_last;
+until ($is_last) {
+    $is_last = $rounds > 0 && -e '/run/enough'; # one renewal follows the last handover
     $rounds++;
     must(utime(0, time, $lock), 'renew the lock');
     my $now = 10 * (POSIX::times())[0];
@@ -61,7 +63,7 @@ until (-e '/run/enough') {
         must(-d "nodes/$each", "look at $each");
         content($_) for glob "nodes/$each/qemu-server/*.conf";
     }
-    select undef, undef, undef, 5;
+    -e '/run/enough' or select undef, undef, undef, 0.25 for 1 .. 20;
 }
 rmdir $lock;
 rmdir $manager if $manages;

@@ -39,7 +39,9 @@ replace("$own/state", 0);
 must(sysopen(my $log, "$own/log", O_WRONLY | O_CREAT | O_APPEND), 'open log');
 must(sysopen(my $counted, "$own/counted", O_RDWR | O_CREAT), 'open counted');
 
-until (-e '/run/enough') {
+my $is_last;
+until ($is_last) {
+    $is_last = -e '/run/enough'; # one whole round follows the last handover
     my $begin = (POSIX::times())[0];
     $round++;
     # A file that stays open.
@@ -84,7 +86,8 @@ until (-e '/run/enough') {
     }
     my $took = 10 * ((POSIX::times())[0] - $begin);
     $longest = $took if $took > $longest;
-    select undef, undef, undef, 0.15; # eight of them keep a call under way most of the time
+    # Eight of them keep a call under way most of the time.
+    select undef, undef, undef, -e '/run/slowly' ? 1 : 0.15 unless $is_last;
 }
 my $lines = () = content("$own/log") =~ /\n/g;
 $lines == $round or die "client $number: appended $round lines, and finds $lines\n";

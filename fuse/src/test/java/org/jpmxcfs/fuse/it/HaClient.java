@@ -16,8 +16,14 @@ import java.nio.file.Path;
 record HaClient(Process process, Path said) {
     private static final long WATCHDOG_MILLIS = 60_000;
 
+    /** Returns when it has renewed its lock for the first time, or has failed. */
     static HaClient start(BootedSystem system, Path said) throws IOException {
-        return new HaClient(system.start(said, "perl", "/shared/ha-client.pl"), said);
+        Process process = system.start(said, "perl", "/shared/ha-client.pl");
+        String state = "test -e /etc/pve/nodes/$(hostname)/lrm_status";
+        Until.holds(
+                "HA has renewed its lock",
+                () -> !process.isAlive() || system.run("sh", "-c", state).status() == 0);
+        return new HaClient(process, said);
     }
 
     /** Returns the longest time between two renewals, in milliseconds, once it has ended. */

@@ -31,7 +31,7 @@ final class HandoverClients {
             "sleep 0.$((RANDOM % 10))$((RANDOM % 10));"
                     + " was=$(systemctl show -P MainPID jpmxcfs); systemctl kill --kill-whom=main -s KILL jpmxcfs;"
                     + " until now=$(systemctl show -P MainPID jpmxcfs);"
-                    + " [ $now != 0 ] && [ $now != $was ] && systemctl -q is-active jpmxcfs; do sleep 0.05; done";
+                    + " [ $now != 0 ] && [ $now != $was ] && systemctl -q is-active jpmxcfs; do sleep 0.2; done";
 
     private final BootedSystem system;
     private final Path place;
@@ -39,7 +39,7 @@ final class HandoverClients {
     private final HaClient ha;
 
     /**
-     * Starts them.
+     * Starts them, and returns when all are at work.
      *
      * @param place where they write what they found
      */
@@ -52,6 +52,17 @@ final class HandoverClients {
             clients.add(system.start(place.resolve("client" + i), command));
         }
         ha = HaClient.start(system, place.resolve("ha"));
+        String begun = "ls /etc/pve/client*/counted | wc -l";
+        Until.holds(
+                "all have opened their files",
+                () ->
+                        !clients.stream().allMatch(Process::isAlive)
+                                || system.sh(begun).equals(CLIENTS + "\n"));
+    }
+
+    /** Lets them pause longer, for a cluster that they would keep busy through long steps. */
+    void slowDown() {
+        system.sh("touch /run/slowly");
     }
 
     /** Puts their programs into a directory that the system sees as {@code /shared}. */
@@ -65,7 +76,7 @@ final class HandoverClients {
 
     /** Ends them, after so many handovers that none of them may have noticed. */
     void requireServed(int handovers) throws IOException, InterruptedException {
-        system.sh("sleep 0.3; touch /run/enough");
+        system.sh("touch /run/enough");
         long locks = 0;
         long longest = 0;
         for (int i = 0; i < CLIENTS; i++) {

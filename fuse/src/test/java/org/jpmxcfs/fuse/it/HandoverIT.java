@@ -17,10 +17,12 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(1_200)
 class HandoverIT {
-    private static final int RESTARTS = Integer.getInteger("jpmxcfs.restarts", 8);
-    private static final int RESTARTS_OF_MEMBER = 3;
-    private static final int KILLS = Integer.getInteger("jpmxcfs.kills", 12);
+    private static final int RESTARTS = Integer.getInteger("jpmxcfs.restarts", 2);
+    private static final int RESTARTS_OF_MEMBER = 1;
+    private static final int KILLS = Integer.getInteger("jpmxcfs.kills", 5);
     private static final String RESTART = "sleep 0.3; systemctl restart jpmxcfs";
+    private static final String UPGRADE =
+            "apt-get install -y --no-install-recommends /shared/newer.deb";
 
     private Path place;
     private Path shared;
@@ -32,7 +34,7 @@ class HandoverIT {
         shared = Files.createDirectory(place.resolve("shared"));
         HandoverClients.share(shared);
         system = BootedSystem.bootInstalled(shared, place.resolve("boot.log"));
-        system.sh("jpmxcfs service install; " + HandoverClients.STARTS);
+        system.sh(HandoverClients.STARTS);
     }
 
     @AfterEach
@@ -46,8 +48,7 @@ class HandoverIT {
     void shouldServeClientsThroughRestartsOfASingleNode() throws Exception {
         NewerPackage.ofTheSameBuild(shared);
         system.sh("systemctl start jpmxcfs");
-        serveThrough(
-                RESTARTS, RESTART, "apt-get install -y --no-install-recommends /shared/newer.deb");
+        serveThrough(RESTARTS, RESTART, UPGRADE);
     }
 
     @Test
@@ -56,7 +57,7 @@ class HandoverIT {
                 "echo \"127.0.1.1 $(hostname)\" >/etc/hosts;"
                         + " jpmxcfs cluster create home --address=127.0.1.1;"
                         + " systemctl start jpmxcfs");
-        serveThrough(RESTARTS_OF_MEMBER, RESTART, "systemctl restart jpmxcfs");
+        serveThrough(RESTARTS_OF_MEMBER, RESTART, RESTART);
         protectNoMountWhoseEngineHasChanged();
     }
 

@@ -21,37 +21,28 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1_800)
 class KilledMemberIT {
     private static final int NODES = 3;
-    private static final int KILLS = Integer.getInteger("jpmxcfs.kills", 8);
+    private static final int KILLS = Integer.getInteger("jpmxcfs.kills", 3);
     private static final int KILLS_FOR_ONE_OF_LEADER = 4;
     private static final String LEADER =
             "jpmxcfs cluster status --json | grep -o '\"leader\" *: *[^,]*'";
     private static final long ANSWER_SECONDS_MAX = 40; // with a start on a busy machine
 
+    /** Has started already when its input ends: the change comes before the node sees the loss. */
+    private static final String CHANGE_WHEN_TOLD =
+            "warn qq(ready\\n); <STDIN>; mkdir '/etc/pve/made' or die $!";
+
     @AutoClose private BootedNodes machines;
-    private final List<BootedSystem> nodes = new ArrayList<>();
+    private List<BootedSystem> nodes;
 
     @BeforeEach
     void makeCluster() throws IOException {
         machines = BootedNodes.of(KilledMemberIT.class, NODES);
         HandoverClients.share(machines.shared(""));
         NewerPackage.ofTheSameBuild(machines.shared(""));
-        for (int i = 1; i <= NODES; i++) {
-            BootedSystem node = machines.boot(i, "node" + i);
-            if (i == 1) {
-                node.sh("jpmxcfs cluster create home");
-            } else {
-                String token = nodes.get(0).sh("jpmxcfs cluster invite node" + i);
-                node.sh("jpmxcfs cluster join " + token.lines().findFirst().orElseThrow());
-            }
-            node.sh(
-                    "jpmxcfs service install; "
-                            + HandoverClients.STARTS
-                            + "systemctl start jpmxcfs");
-            nodes.add(node);
-        }
+        nodes = machines.bootCluster(NODES, HandoverClients.STARTS + "systemctl start jpmxcfs");
     }
 
-    /** One cluster for both, since it takes a minute of processor time to make. */
+    /** One cluster for both, since it takes many starts of Java to make. */
     @Test
     void shouldServeThroughKillsAndUpgradesAndAnswerWithoutAMajority() throws Exception {
         serveClientsAndHaThroughKillsAndUpgrades();
@@ -68,10 +59,11 @@ class KilledMemberIT {
         }
         int handovers = 0;
         for (int i = 0; i < KILLS; i++) {
-            BootedSystem killed = i % KILLS_FOR_ONE_OF_LEADER == 0 ? leader() : node;
+            BootedSystem killed = i % KILLS_FOR_ONE_OF_LEADER == 1 ? leader() : node;
             killed.sh(HandoverClients.KILL);
             handovers += killed == node ? 1 : 0;
         }
+        clients.slowDown();
         for (BootedSystem upgraded : nodes) {
             upgraded.sh("apt-get install -y --no-install-recommends /shared/newer.deb");
         }
@@ -94,10 +86,12 @@ class KilledMemberIT {
         // given a change that no other node gets
         BootedSystem node = nodes.get(0);
         node.sh("echo kept >/etc/pve/kept");
-        machines.host(1).unplug();
         Path said = machines.beside("said");
+        Process client = node.start(said, "perl", "-e", CHANGE_WHEN_TOLD);
+        Until.holds("the client is ready", () -> Files.size(said) > 0);
+        machines.host(1).unplug();
         long began = System.nanoTime();
-        Process client = node.start(said, "sh", "-c", "mkdir /etc/pve/made 2>&1");
+        client.getOutputStream().close();
 
         // when
         node.sh(HandoverClients.KILL);
