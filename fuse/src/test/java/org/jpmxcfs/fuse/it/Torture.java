@@ -24,6 +24,8 @@ public final class Torture implements AutoCloseable {
     private static final long START_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1500);
     private static final long STOP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
     private static final long JOIN_MILLIS_MAX = CommandRun.LIMIT.toMillis();
+    private static final int ROUNDS_A_STOP = 5; // one of so many ends with a kill in a stop
+    private static final int ROUNDS_A_START = 4; // one of so many adds a kill in a start
     private static final int KILLS_A_LINE = 20;
 
     /** When the daemon dies. */
@@ -59,9 +61,11 @@ public final class Torture implements AutoCloseable {
             client.createDirectory();
         }
         int told = 0;
-        while (killCount() < killsMax && System.nanoTime() - deadlineNanos < 0) {
-            killOnce();
-            if (random.nextInt(4) == 0 && killCount() < killsMax) {
+        for (int round = 0;
+                killCount() < killsMax && System.nanoTime() - deadlineNanos < 0;
+                round++) {
+            killAfterLoad(round % ROUNDS_A_STOP == 2);
+            if (round % ROUNDS_A_START == 1 && killCount() < killsMax) {
                 killInStart();
             }
             start();
@@ -98,7 +102,7 @@ public final class Torture implements AutoCloseable {
         daemon.startInForeground("--no-ipc");
     }
 
-    private void killOnce() throws Exception {
+    private void killAfterLoad(boolean isInStop) throws Exception {
         List<Thread> threads = new ArrayList<>();
         for (TortureClient client : clients) {
             Thread thread = new Thread(client, "client");
@@ -111,7 +115,7 @@ public final class Torture implements AutoCloseable {
         Until.holds(
                 "under load", () -> first.acknowledgedCount() > before || first.refusal() != null);
         LockSupport.parkNanos((long) (random.nextDouble() * LOAD_NANOS_MAX));
-        if (random.nextInt(5) == 0) {
+        if (isInStop) {
             // Once it is unmounted, clients would write beside it.
             clients.forEach(TortureClient::pause);
             join(threads);

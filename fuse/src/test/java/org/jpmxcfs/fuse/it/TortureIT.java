@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** A short run of what {@code bench/run torture} does for as long as one likes. */
 class TortureIT {
-    private static final int KILLS = 10; // for each binding
+    // For each binding. Among the first five are kills under load, in a start and in a stop.
+    private static final int KILLS = Integer.getInteger("torture.kills", 5);
 
     /** The binding that serves the mount. */
     String binding() {
