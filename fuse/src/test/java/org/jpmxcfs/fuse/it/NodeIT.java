@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,7 +109,7 @@ class NodeIT {
         for (int i = 1; i < TREE_MEBIBYTES; i++) {
             content[0] = (byte) i;
             Path file = daemon.mount("file-" + i);
-            assertEquals(Snapshot.sha256(content), Snapshot.sha256(Files.readAllBytes(file)));
+            assertTrue(Arrays.equals(content, Files.readAllBytes(file)), file::toString);
         }
     }
 

@@ -35,6 +35,7 @@ class ReleasedJsonIT {
     private static final Path RELEASED = Path.of("src/test/resources/released/json.txt");
     private static final String MEMBER = "member$ ";
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @Test
     void shouldKeepTheFieldsOfANode() throws Exception {
@@ -188,7 +189,7 @@ class ReleasedJsonIT {
                                     {"path": "nodes/node1/qemu-server/100.conf", "at": "6", "dryRun": true}
                                     """));
         }
-        return HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString()).body();
+        return HTTP.send(request.build(), BodyHandlers.ofString()).body();
     }
 
     /** Sources of JSON, each with its fields and their types. */
