@@ -22,22 +22,54 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.transport.ipc.RunningProcess;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** One node from its start to its stop, as people and programs meet it. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MountIT {
     private static final int MEBIBYTE = 1 << 20;
 
-    @AutoClose private Daemon daemon;
+    /** In the words of bash: a directory and a file whose names are not UTF-8. */
+    private static final String ODD_DIRECTORY = "$'\\xff\\xfe'";
 
-    @BeforeEach
+    private static final String ODD_FILE = ODD_DIRECTORY + "/$'\\x80 \\n\\t\\\\'";
+
+    private Path place;
+
+    /** For the tests that leave it running, since each start takes a second. */
+    @AutoClose private Daemon shared;
+
+    private Daemon daemon;
+
+    @BeforeAll
     void prepare() throws IOException {
-        daemon = Daemon.of(getClass()).with("--binding", binding());
+        place = Workplace.fresh(getClass());
+    }
+
+    @AfterEach
+    void clear() throws IOException {
+        if (daemon != null && daemon != shared) {
+            daemon.close();
+        }
+    }
+
+    private Daemon newDaemon() throws IOException {
+        return Daemon.at(Files.createTempDirectory(place, "node")).with("--binding", binding());
+    }
+
+    private Daemon runningDaemon() throws IOException {
+        if (shared == null) {
+            shared = newDaemon();
+            shared.start();
+        }
+        return shared;
     }
 
     /** The binding that serves the mount. */
@@ -49,11 +81,13 @@ class MountIT {
     @Tag("short")
     void shouldStopCleanlyOnSigtermAndReplayNothingAtTheNextStart() throws Exception {
         // given
+        daemon = newDaemon();
         daemon.startInForeground();
         Path file = daemon.mount("file");
         for (int i = 0; i < 200; i++) {
             Files.writeString(file, "content " + i);
         }
+        writeOddFile();
         long last = daemon.status().journal().lastIndex();
 
         // when
@@ -73,11 +107,12 @@ class MountIT {
         daemon.requireIntact();
         daemon.start();
         assertEquals("content 199", Files.readString(file));
+        requireOddFile();
     }
 
     @Test
     void shouldSyncBeforeTheAnswerWhenAskedTo() throws Exception {
-        daemon.start();
+        daemon = runningDaemon();
         requireSyncs(StandardOpenOption.SYNC, file -> {});
         requireSyncs(StandardOpenOption.DSYNC, file -> {});
         requireSyncs(StandardOpenOption.READ, file -> file.force(false));
@@ -114,8 +149,10 @@ class MountIT {
     @Tag("short")
     void shouldClearAwayTheMountOfADaemonThatDied() throws Exception {
         // given
+        daemon = newDaemon();
         daemon.start();
         Files.writeString(daemon.mount("file"), "kept");
+        writeOddFile();
         daemon.kill();
         assertTrue(daemon.isMounted());
         CommandRun status = daemon.run("status", daemon.mount().toString());
@@ -130,11 +167,13 @@ class MountIT {
         String line = Pattern.quote(daemon.mount().toString()) + " +- +dead, mount it again\\b";
         assertTrue(Pattern.compile(line).matcher(all.out()).find(), all::toString);
         assertEquals("kept", Files.readString(daemon.mount("file")));
+        requireOddFile();
     }
 
     @Test
     void shouldUnmountOnlyWhatIsMountedAndNotInUse() throws Exception {
         // given
+        daemon = newDaemon();
         daemon.start();
         ProcessHandle process = daemon.process();
         String mount = daemon.mount().toString();
@@ -147,7 +186,7 @@ class MountIT {
             assertEquals('h', held.read());
         }
         CommandRun free = daemon.run("umount", mount);
-        CommandRun again = daemon.run("umount", mount);
+        CommandRun again = CommandRun.inside("umount", mount);
 
         // then
         assertEquals(1, busy.status());
@@ -163,6 +202,7 @@ class MountIT {
     @Test
     void shouldStoreAllBeforeASignalEndsItBehindTheUnmount() throws Exception {
         // given: more than is stored at once
+        daemon = newDaemon();
         daemon.startInForeground("--flush-delay=1h");
         for (int i = 0; i < 20; i++) {
             Files.write(daemon.mount("file-" + i), new byte[MEBIBYTE]);
@@ -180,7 +220,7 @@ class MountIT {
     @Test
     void shouldListLargeDirectoriesCompletelyAndInLinearTime() throws Exception {
         // given
-        daemon.start();
+        daemon = runningDaemon();
         Path small = createFiles("small", 1_000);
         Path large = createFiles("large", 5_000);
 
@@ -207,36 +247,10 @@ class MountIT {
     }
 
     @Test
-    void shouldKeepNamesThatAreNotUtf8() throws IOException {
-        // given
-        daemon.start();
-        String create =
-                "cd '%s' && mkdir $'\\xff\\xfe' && printf kept >$'\\xff\\xfe/\\x80 \\n\\t\\\\'"
-                        .formatted(daemon.mount());
-        String read = "cat '%s'/$'\\xff\\xfe/\\x80 \\n\\t\\\\'".formatted(daemon.mount());
-
-        // when
-        CommandRun.of("bash", "-c", create).requireSuccess();
-        String before = CommandRun.of("bash", "-c", read).requireSuccess().out();
-        daemon.kill();
-        daemon.start();
-        String replayed = CommandRun.of("bash", "-c", read).requireSuccess().out();
-        daemon.umount();
-        daemon.requireIntact();
-        daemon.start();
-        String loaded = CommandRun.of("bash", "-c", read).requireSuccess().out();
-
-        // then
-        assertEquals("kept", before);
-        assertEquals("kept", replayed);
-        assertEquals("kept", loaded);
-    }
-
-    @Test
     @Tag("short")
     void shouldShowChangesInBuiltInFilesAtOnce() throws Exception {
         // given
-        daemon.start();
+        daemon = runningDaemon();
         Path guests = Files.createDirectories(daemon.mount("nodes", "node1", "qemu-server"));
         Path storage = daemon.mount("storage.cfg");
         Files.createFile(storage);
@@ -253,6 +267,21 @@ class MountIT {
             Files.write(storage, new byte[] {'x'});
             assertTrue(builtIn(".version").get("storage.cfg").asLong() > version);
         }
+    }
+
+    private void writeOddFile() {
+        inMount("mkdir " + ODD_DIRECTORY + " && printf kept >" + ODD_FILE);
+        requireOddFile();
+    }
+
+    private void requireOddFile() {
+        assertEquals("kept", inMount("cat " + ODD_FILE), "under a name that is not UTF-8");
+    }
+
+    private String inMount(String script) {
+        return CommandRun.of("bash", "-c", "cd '" + daemon.mount() + "' && " + script)
+                .requireSuccess()
+                .out();
     }
 
     private JsonNode builtIn(String name) throws IOException {
