@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,9 @@ final class ClientProcess {
         out = place.resolve("clients.out");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.matches("-XX:(TieredStopAtLevel=.|\\+UseSerialGC)"))
+                .forEach(command::add); // they spare a short run the compiler
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add(CoherenceClients.class.getName());
         command.addAll(List.of(mount.toString(), place.resolve("board").toString()));

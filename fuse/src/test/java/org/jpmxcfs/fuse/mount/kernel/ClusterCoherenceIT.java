@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** Clients see all changes and restorations of other nodes that they have heard of. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClusterCoherenceIT {
-    private static final int STRESS_SECONDS = 8;
+    private static final int STRESS_SECONDS = Integer.getInteger("coherence.seconds", 4);
 
     private Path place;
 

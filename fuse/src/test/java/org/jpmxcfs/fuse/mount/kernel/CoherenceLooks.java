@@ -18,6 +18,8 @@ final class CoherenceLooks {
     private static final int LOOKS_HELD = 2000;
     private static final int NAMES_TRIED_MAX = 200;
     private static final int UNDER_WAY = 3; // versions that may be there and not be published yet
+    private static final ThreadLocal<ByteBuffer> BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BYTES_MAX));
 
     private final Path mount;
     private final Board board;
@@ -84,7 +86,7 @@ final class CoherenceLooks {
         if (target == null) {
             return;
         }
-        ByteBuffer bytes = ByteBuffer.allocateDirect(BYTES_MAX);
+        ByteBuffer bytes = BUFFER.get().clear();
         try (FileChannel channel = FileChannel.open(mount.resolve(target.path()))) {
             check(target, bytes, channel.read(bytes, 0), "stale content");
         }
@@ -108,7 +110,7 @@ final class CoherenceLooks {
         if (target == null) {
             return;
         }
-        ByteBuffer bytes = ByteBuffer.allocateDirect(BYTES_MAX);
+        ByteBuffer bytes = BUFFER.get().clear();
         try (FileChannel channel = FileChannel.open(mount.resolve(target.path()))) {
             for (int i = 0; i < LOOKS_HELD && !board.isEnded() && target != null; i++) {
                 bytes.clear();

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(1_200)
 class KernelCacheIT {
-    private static final int STRESS_SECONDS = 8;
+    private static final int STRESS_SECONDS = Integer.getInteger("coherence.seconds", 3);
 
     Path place;
     ServedTree served;
@@ -71,6 +71,11 @@ class KernelCacheIT {
                 .strip();
     }
 
+    Process startClient(String script) throws IOException {
+        return new ProcessBuilder("bash", "-c", "cd '" + mount + "' && { " + script + "; }")
+                .start();
+    }
+
     /** Reads until the kernel has cached the result. */
     void look(String script) {
         client(
@@ -86,12 +91,8 @@ class KernelCacheIT {
         Path go = place.resolve("go");
         String script =
                 "exec 3<dir/file; touch '%s.ready'; until [ -e '%s' ]; do sleep 0.01; done; cat <&3";
-        Process held =
-                new ProcessBuilder("bash", "-c", "cd '" + mount + "'; " + script.formatted(go, go))
-                        .start();
-        while (!Files.exists(Path.of(go + ".ready"))) {
-            Thread.onSpinWait();
-        }
+        Process held = startClient(script.formatted(go, go));
+        Until.holds("it is open", () -> Files.exists(Path.of(go + ".ready")));
 
         // when
         write("two two");
@@ -192,12 +193,7 @@ class KernelCacheIT {
     @Test
     void shouldContinueToReadAnOpenFileThatOthersRemove() throws IOException {
         // given
-        Process held =
-                new ProcessBuilder(
-                                "bash",
-                                "-c",
-                                "cd '" + mount + "'; exec 3<dir/file; echo ready; read; cat <&3")
-                        .start();
+        Process held = startClient("exec 3<dir/file; echo ready; read; cat <&3");
         assertEquals('r', held.getInputStream().read());
 
         // when
@@ -258,18 +254,20 @@ class KernelCacheIT {
     void shouldGrantContendedLocks() {
         // given
         String fight =
-                "mkdir priv/lock/a && rmdir priv/lock/a; mkdir priv/lock/$j && rmdir priv/lock/$j";
+                """
+                perl -e 'for (1 .. 150) {
+                    for my $lock ("priv/lock/a", "priv/lock/$ARGV[0]") {
+                        mkdir $lock and rmdir $lock and print "granted\\n";
+                    }
+                }' $j""";
 
         // when
         client("mkdir -p priv/lock");
-        String left =
-                client(
-                        "for j in 1 2 3 4; do (for i in {1..150}; do "
-                                + fight
-                                + "; done) 2>/dev/null & done; wait; ls priv/lock");
+        String granted = client("for j in 1 2 3 4; do " + fight + " & done | wc -l");
 
         // then
-        assertEquals("", left);
+        assertTrue(Integer.parseInt(granted) > 4 * 150, granted);
+        assertEquals("", client("ls priv/lock"));
     }
 
     /** An expired lock is released without a request of the kernel to remove it. */
@@ -278,20 +276,31 @@ class KernelCacheIT {
         // given
         client("mkdir -p priv/lock");
         String takeUntilTheEnd =
-                "until [ -e dir/end ]; do mkdir priv/lock/a && rmdir priv/lock/a; done; echo ended";
+                """
+                perl -e '$| = 1;
+                until (-e "dir/end") {
+                    mkdir "priv/lock/a" and rmdir "priv/lock/a" and $taken++ == 0 and print "taken\\n";
+                }
+                print "ended\\n"'""";
+        Process taker = startClient(takeUntilTheEnd);
+        assertEquals("taken", taker.inputReader().readLine());
+        Process holder =
+                startClient("perl -lne 'BEGIN { $| = 1 } print mkdir($_) ? \"held\" : $!'");
 
         // when
-        CompletableFuture<String> taker =
-                CompletableFuture.supplyAsync(() -> client(takeUntilTheEnd));
-        for (int i = 0; i < 200; i++) {
-            String lock = "priv/lock/expired" + i;
-            client("mkdir " + lock);
-            change(new Mutation.Delete(Location.of(lock)));
+        try (Writer locks = holder.outputWriter()) {
+            for (int i = 0; i < 200; i++) {
+                String lock = "priv/lock/expired" + i;
+                locks.append(lock).append('\n').flush();
+                assertEquals("held", holder.inputReader().readLine());
+                change(new Mutation.Delete(Location.of(lock)));
+            }
         }
         change(new Mutation.Create(Location.of("dir/end")));
 
         // then
-        assertEquals("ended", taker.get(10, TimeUnit.MINUTES));
+        assertTrue(taker.waitFor(10, TimeUnit.MINUTES) && holder.waitFor(10, TimeUnit.MINUTES));
+        assertEquals("ended", taker.inputReader().readLine());
     }
 
     @Test

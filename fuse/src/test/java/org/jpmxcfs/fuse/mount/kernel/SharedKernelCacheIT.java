@@ -102,9 +102,7 @@ class SharedKernelCacheIT extends KernelCacheIT {
         change(new Mutation.MakeDirectory(Location.of("empty")));
         String script =
                 "exec 3<dir/file 4>>dir/file; cd empty; echo ready; read; cat <&3; echo , mine >&4; echo new >new";
-        Process held =
-                new ProcessBuilder("bash", "-c", "cd '" + place.resolve("mnt") + "'; " + script)
-                        .start();
+        Process held = startClient(script);
         assertEquals('r', held.getInputStream().read());
 
         // when
