@@ -44,7 +44,8 @@ class IpcRestartIT {
     }
 
     @Test
-    void shouldKeepTheClusterLogAndWaitingClientsOverAStopAndAKill() throws Exception {
+    void shouldKeepTheClusterLogAndLeaveNoClientOrSharedMemoryAfterAStopAndAKill()
+            throws Exception {
         log("first");
         ExecutorService waiting = Executors.newFixedThreadPool(WAITING_CLIENTS);
         List<Future<Long>> ends = new ArrayList<>();
@@ -59,6 +60,8 @@ class IpcRestartIT {
         waiting.shutdown();
         serving.start();
         log("second \u00e4"); // a byte that is not UTF-8 by itself
+        long pid = node.process().pid();
+        ServingNode.connect(); // and never closed
         node.kill();
         CommandRun.of("umount", "--lazy", node.mount().toString()).requireSuccess();
         serving.start();
@@ -73,15 +76,6 @@ class IpcRestartIT {
             JsonNode all = IpcIT.json(Files.readAllBytes(node.mount(".clusterlog"))).get("data");
             assertEquals(2 + 3, all.size(), all::toString); // three starts
         }
-    }
-
-    @Test
-    void shouldLeaveNothingInSharedMemoryAfterAKill() throws Exception {
-        long pid = node.process().pid();
-        ServingNode.connect(); // and never closed
-        node.kill();
-        CommandRun.of("umount", "--lazy", node.mount().toString()).requireSuccess();
-        serving.start();
         try (var rings = Files.newDirectoryStream(Path.of("/dev/shm"), "qb-" + pid + "-*")) {
             assertFalse(rings.iterator().hasNext());
         }

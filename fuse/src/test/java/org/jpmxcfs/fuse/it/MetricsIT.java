@@ -53,7 +53,7 @@ class MetricsIT {
 
     /** One node, since each start takes a second. */
     @Test
-    void shouldShowItsMetricsAndItsHealth() throws Exception {
+    void shouldShowItsMetricsAndItsHealthAndShareNoPort() throws Exception {
         start();
         countWhatHappensOnTheMount();
         speakOpenMetricsWhereThatIsAskedFor();
@@ -61,6 +61,7 @@ class MetricsIT {
         haveTheMetricsThatAnExampleNames("dashboard.json");
         tellItsHealth();
         surviveWhatIsNoRequest();
+        leaveItsPortToANodeThatServesTheMountMeanwhile();
     }
 
     private void countWhatHappensOnTheMount() throws Exception {
@@ -162,9 +163,7 @@ class MetricsIT {
         Until.holds("served again", () -> get("/health").statusCode() == 200);
     }
 
-    @Test
-    void shouldServeTheMountWhileItsPortsAreTakenAndTheServersOnceTheyAreFree() throws Exception {
-        start();
+    private void leaveItsPortToANodeThatServesTheMountMeanwhile() throws Exception {
         try (Daemon second = Daemon.of(SecondNode.class)) {
             // given: the first node serves its metrics there
             String page = "127.0.0.1:" + FreePort.next();
