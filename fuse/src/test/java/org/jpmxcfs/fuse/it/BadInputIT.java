@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What a node can be started with that it cannot use: it ends with one line that names the thing
@@ -38,13 +39,23 @@ class BadInputIT {
 
     @AutoClose private Daemon daemon;
 
-    /** The first start of a build says that it prepares later ones. */
+    /** The data directory of a node that stored some files and was stopped. */
+    @TempDir static Path state;
+
     @BeforeAll
-    static void startOnce() throws IOException {
+    static void storeState() throws IOException {
         try (Daemon first = Daemon.of(BadInputIT.class)) {
             first.start();
+            for (int i = 0; i < 10; i++) {
+                Files.writeString(first.mount("file-" + i), "content " + i);
+            }
             first.umount();
+            copy(first.data(), state);
         }
+    }
+
+    private static void copy(Path from, Path to) {
+        CommandRun.of("cp", "--archive", from + "/.", to.toString()).requireSuccess();
     }
 
     @BeforeEach
@@ -159,7 +170,7 @@ class BadInputIT {
 
     @Test
     void shouldRefuseAJournalOfANewerVersion() throws IOException {
-        makeState();
+        copy(state, daemon.data());
         Path segment = newestSegment();
         byte[] bytes = Files.readAllBytes(segment);
         ByteBuffer record = firstRecord(bytes);
@@ -194,7 +205,7 @@ class BadInputIT {
 
     @Test
     void shouldRefuseWhenDatabaseAndJournalAreBothDamaged() throws IOException {
-        makeState();
+        copy(state, daemon.data());
         Path segment = newestSegment();
         byte[] bytes = Files.readAllBytes(segment);
         ByteBuffer record = firstRecord(bytes);
@@ -233,14 +244,6 @@ class BadInputIT {
         Map<String, String> found = Snapshot.of(daemon.data().getParent());
         found.keySet().removeIf(path -> path.endsWith(LOCK_FILE));
         return found;
-    }
-
-    private void makeState() throws IOException {
-        daemon.start();
-        for (int i = 0; i < 10; i++) {
-            Files.writeString(daemon.mount("file-" + i), "content " + i);
-        }
-        daemon.umount();
     }
 
     private Path newestSegment() throws IOException {

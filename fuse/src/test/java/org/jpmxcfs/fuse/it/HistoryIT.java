@@ -21,18 +21,27 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
 /** Looking back, and going back, beside a node that runs. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HistoryIT {
-    private static final String GUEST = "qemu-server/100.conf";
-
     @AutoClose private Daemon daemon;
+    private int guestId = 1000;
 
+    /** Each test has a guest of its own. */
+    private String config;
+
+    /** A node serves the tests until one stops it, since each start takes a second. */
     @BeforeEach
     void prepare() throws IOException {
+        config = "qemu-server/" + guestId++ + ".conf";
+        if (daemon != null && daemon.isMounted()) {
+            return;
+        }
         daemon = Daemon.of(HistoryIT.class);
         daemon.start();
         Files.createDirectories(daemon.mount("nodes/node1/qemu-server"));
@@ -43,12 +52,12 @@ class HistoryIT {
     @Tag("short")
     void shouldTellAndBringBackAGuestThatMovedAndWasDeleted() throws Exception {
         // given
-        Path guest = daemon.mount(GUEST);
+        Path guest = daemon.mount(config);
         Files.writeString(guest, "cores: 1\n");
         Files.writeString(guest, "cores: 2\n");
         long then = lastIndex();
-        Path moved = daemon.mount("nodes/node2", GUEST);
-        Files.move(daemon.mount("nodes/node1", GUEST), moved, StandardCopyOption.ATOMIC_MOVE);
+        Path moved = daemon.mount("nodes/node2", config);
+        Files.move(daemon.mount("nodes/node1", config), moved, StandardCopyOption.ATOMIC_MOVE);
         Files.delete(moved);
 
         // when
@@ -68,7 +77,7 @@ class HistoryIT {
         assertEquals(new CommandRun(0, "cores: 2\n", ""), shown);
         assertTrue(diff.out().endsWith("-cores: 2\n"), diff::toString);
         assertFalse(isThereAfterDryRun);
-        assertEquals("create   nodes/node1/" + GUEST + "  9 bytes\n", restored.out());
+        assertEquals("create   nodes/node1/" + config + "  9 bytes\n", restored.out());
         assertEquals(restored.out() + "this was a dry run: nothing was changed\n", dry.out());
         assertEquals("cores: 2\n", Files.readString(guest));
     }
@@ -79,12 +88,14 @@ class HistoryIT {
         Path firewall = Files.createDirectory(daemon.mount("firewall"));
         Files.writeString(firewall.resolve("cluster.fw"), "a");
         Files.writeString(firewall.resolve("100.fw"), "b");
-        Files.writeString(daemon.mount(GUEST), "cores: 1\n");
+        Path guests = daemon.mount("nodes/node1/qemu-server");
+        Map<String, String> others = Snapshot.of(guests);
+        Files.writeString(daemon.mount(config), "cores: 1\n");
         long then = lastIndex();
         Files.writeString(firewall.resolve("100.fw"), "changed");
         Files.delete(firewall.resolve("cluster.fw"));
         Files.writeString(firewall.resolve("new.fw"), "c");
-        Files.move(daemon.mount("nodes/node1", GUEST), daemon.mount("nodes/node2", GUEST));
+        Files.move(daemon.mount("nodes/node1", config), daemon.mount("nodes/node2", config));
 
         // when
         CommandRun restored = daemon.run("restore", firewall.toString(), "--at=" + then);
@@ -105,20 +116,18 @@ class HistoryIT {
         assertTrue(
                 forbidden.out().contains("this guest is configured elsewhere"),
                 forbidden::toString);
-        try (Stream<Path> files = Files.list(daemon.mount("nodes/node1/qemu-server"))) {
-            assertEquals(List.of(), files.toList());
-        }
+        assertEquals(others, Snapshot.of(guests));
     }
 
     @Test
     void shouldMountAPastStateReadOnlyBesideTheLiveOne() throws Exception {
         // given
-        Files.writeString(daemon.mount(GUEST), "cores: 1\n");
+        Files.writeString(daemon.mount(config), "cores: 1\n");
         Files.createDirectory(daemon.mount("priv"));
         Files.writeString(daemon.mount("priv/secret"), "s");
         Map<String, String> treeThen = tree(daemon.mount());
         long then = lastIndex();
-        Files.writeString(daemon.mount(GUEST), "cores: 2\n");
+        Files.writeString(daemon.mount(config), "cores: 2\n");
         Path past = Files.createDirectory(daemon.beside("then"));
 
         // when
@@ -126,9 +135,9 @@ class HistoryIT {
 
         // then
         assertEquals(treeThen, tree(past));
-        assertEquals("cores: 1\n", Files.readString(past.resolve(GUEST)));
-        assertEquals("cores: 2\n", Files.readString(daemon.mount(GUEST)));
-        Path file = past.resolve("nodes/node1").resolve(GUEST);
+        assertEquals("cores: 1\n", Files.readString(past.resolve(config)));
+        assertEquals("cores: 2\n", Files.readString(daemon.mount(config)));
+        Path file = past.resolve("nodes/node1").resolve(config);
         assertReadOnly(() -> Files.writeString(file, "x"));
         assertReadOnly(() -> Files.writeString(past.resolve("new"), "x"));
         assertReadOnly(() -> Files.delete(file));
@@ -140,7 +149,7 @@ class HistoryIT {
                         Files.setPosixFilePermissions(
                                 file, PosixFilePermissions.fromString("rw-r-----")));
         daemon.run("umount", past.toString()).requireSuccess();
-        Files.writeString(daemon.mount(GUEST), "cores: 3\n");
+        Files.writeString(daemon.mount(config), "cores: 3\n");
     }
 
     @Test
@@ -207,19 +216,24 @@ class HistoryIT {
         Process watch = daemon.startOnData(out, "watch", "nodes/*/qemu-server", "--json");
         try {
             // At once, while it still comes up.
-            Files.writeString(daemon.mount(GUEST), "cores: 1\n");
-            Until.holds("the first change is told", () -> Files.size(out) > 0);
+            Files.writeString(daemon.mount(config), "cores: 1\n");
+            Until.holds("the first change is told", () -> isTold(out, "create"));
 
             // when
             Files.writeString(daemon.mount("not-asked-for"), "x");
-            Files.delete(daemon.mount(GUEST));
+            Files.delete(daemon.mount(config));
 
             // then
-            Until.holds("told", () -> Files.readString(out).contains("\"kind\":\"delete\""));
+            Until.holds("told", () -> isTold(out, "delete"));
             assertFalse(Files.readString(out).contains("not-asked-for"));
         } finally {
             watch.destroyForcibly();
         }
+    }
+
+    private boolean isTold(Path out, String kind) throws IOException {
+        return Files.readAllLines(out).stream()
+                .anyMatch(line -> line.contains(config) && line.contains("\"kind\":\"" + kind));
     }
 
     private void reportWhatIsAppliedAsJson() throws Exception {
