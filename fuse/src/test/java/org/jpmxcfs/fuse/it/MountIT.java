@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -205,7 +206,9 @@ class MountIT {
         daemon = newDaemon();
         daemon.startInForeground("--flush-delay=1h");
         for (int i = 0; i < 20; i++) {
-            Files.write(daemon.mount("file-" + i), new byte[MEBIBYTE]);
+            try (OutputStream file = Files.newOutputStream(daemon.mount("file-" + i))) {
+                file.write(new byte[MEBIBYTE]);
+            }
         }
 
         // when

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -88,7 +89,9 @@ class NodeIT {
         byte[] content = new byte[MEBIBYTE];
         for (int i = 0; i < TREE_MEBIBYTES; i++) {
             content[0] = (byte) i;
-            Files.write(daemon.mount("file-" + i), content);
+            try (OutputStream file = Files.newOutputStream(daemon.mount("file-" + i))) {
+                file.write(content); // in one call; Files.write would make 128
+            }
         }
 
         // when
