@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1_200)
 class HandoverIT {
     private static final int RESTARTS = Integer.getInteger("jpmxcfs.restarts", 2);
-    private static final int RESTARTS_OF_MEMBER = 1;
     private static final int KILLS = Integer.getInteger("jpmxcfs.kills", 5);
     private static final String RESTART = "sleep 0.3; systemctl restart jpmxcfs";
     private static final String UPGRADE =
@@ -45,19 +47,12 @@ class HandoverIT {
     }
 
     @Test
-    void shouldServeClientsThroughRestartsOfASingleNode() throws Exception {
-        NewerPackage.ofTheSameBuild(shared);
-        system.sh("systemctl start jpmxcfs");
-        serveThrough(RESTARTS, RESTART, UPGRADE);
-    }
-
-    @Test
     void shouldServeClientsThroughRestartsOfAMember() throws Exception {
         system.sh(
                 "echo \"127.0.1.1 $(hostname)\" >/etc/hosts;"
                         + " jpmxcfs cluster create home --address=127.0.1.1;"
                         + " systemctl start jpmxcfs");
-        serveThrough(RESTARTS_OF_MEMBER, RESTART, RESTART);
+        serveThrough(Collections.nCopies(RESTARTS, RESTART));
         protectNoMountWhoseEngineHasChanged();
     }
 
@@ -72,9 +67,13 @@ class HandoverIT {
     }
 
     @Test
-    void shouldServeClientsThroughKillsOfASingleNode() throws Exception {
+    void shouldServeClientsThroughRestartsKillsAndAnUpgradeOfASingleNode() throws Exception {
+        NewerPackage.ofTheSameBuild(shared);
+        List<String> handovers = new ArrayList<>(Collections.nCopies(RESTARTS, RESTART));
+        handovers.addAll(Collections.nCopies(KILLS, HandoverClients.KILL));
+        handovers.add(UPGRADE);
         system.sh("systemctl start jpmxcfs");
-        serveThrough(KILLS, HandoverClients.KILL, "systemctl restart jpmxcfs");
+        serveThrough(handovers);
         mountAnewWhenTheKernelEndsTheMount();
         mountAnewWhenAnotherVersionHasServed();
         endTheMountWhenNoStartSucceeds();
@@ -118,12 +117,9 @@ class HandoverIT {
         assertEquals("failed", system.run("systemctl", "is-active", "jpmxcfs").out().strip());
     }
 
-    private void serveThrough(int restarts, String restart, String last) throws Exception {
+    private void serveThrough(List<String> handovers) throws Exception {
         HandoverClients clients = new HandoverClients(system, place);
-        for (int i = 0; i < restarts; i++) {
-            system.sh(restart);
-        }
-        system.sh(last);
-        clients.requireServed(restarts + 1);
+        handovers.forEach(system::sh);
+        clients.requireServed(handovers.size());
     }
 }
