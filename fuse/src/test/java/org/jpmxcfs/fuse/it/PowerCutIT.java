@@ -1,9 +1,11 @@
 package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +124,25 @@ class PowerCutIT {
         // then
         assertEquals(1, start.status(), start::toString);
         assertTrue(start.err().contains("its disk fails: see 'dmesg'"), start::err);
+    }
+
+    /** On a disk that has failed, each file of the node looks deleted. */
+    @Test
+    void shouldNotCallADiskFullThatFailsWhileNothingIsWritten() throws IOException {
+        // given
+        boot("always");
+        Files.writeString(daemon.mount("before"), "stored");
+        disk.losePower();
+        Until.holds("noticed", () -> daemon.foregroundErr().contains("cannot be written anew"));
+
+        // when
+        FileSystemException refusal =
+                assertThrows(
+                        FileSystemException.class, () -> Files.createFile(daemon.mount("after")));
+
+        // then
+        assertEquals("Input/output error", refusal.getReason());
+        assertTrue(daemon.foregroundErr().contains("check the disk"), daemon::foregroundErr);
     }
 
     /** A sync that was under way when the power failed had begun at some time before. */

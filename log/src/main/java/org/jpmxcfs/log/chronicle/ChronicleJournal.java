@@ -462,6 +462,7 @@ public final class ChronicleJournal implements Journal {
         long startNanos = isSuspended ? System.nanoTime() : 0; // each append comes here
         while (isSuspended) {
             if (System.nanoTime() - startNanos > SUSPENDED_NANOS_MAX) {
+                sync.syncRecords(); // throws if the disk has failed, where all files look deleted
                 throw new JournalException(
                         Reason.FULL,
                         "the files of the journal %s were deleted and cannot be written again yet; see the log"
