@@ -15,8 +15,6 @@ import org.jpmxcfs.materializer.tree.TreeLoader;
 
 /** Rebuilds a state as a database, from an earlier state and the entries after it. */
 public final class DatabaseRebuild {
-    private static final String SCRATCH = ".rebuilding";
-
     private final EntrySource entries;
     private final UUID journalId;
     private final Base base;
@@ -78,7 +76,7 @@ public final class DatabaseRebuild {
     /** Changes pass through a file beside the target, so the memory does not grow with them. */
     private long write(Path target, long index, ProgressListener progress, boolean isBackup)
             throws IOException {
-        Path scratch = target.resolveSibling(target.getFileName() + SCRATCH);
+        Path scratch = target.resolveSibling(target.getFileName() + Backups.SCRATCH);
         Backups.discard(scratch);
         try {
             boolean hasBase = base.copyTo(scratch);

@@ -16,6 +16,9 @@ import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
  * contains only the table of pmxcfs.
  */
 public final class Backups {
+    /** Ending of a database that is being rebuilt. No other process can open it. */
+    public static final String SCRATCH = ".rebuilding";
+
     private static final int BACKUP_PAGE_BYTES = 4096;
     private static final String COPY_ROWS =
             "INSERT INTO main.tree (inode, parent, version, writer, mtime, type, name, data)"

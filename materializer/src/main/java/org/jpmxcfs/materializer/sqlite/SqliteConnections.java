@@ -102,12 +102,16 @@ final class SqliteConnections {
 
     private static Connection open(Path file, SQLiteOpenMode mode, String query)
             throws SQLException {
+        // Retention rebuilds while a disk fills up, so the index of that log stays in memory (see
+        // WalSpaceCheck). SQLite does this for connections that may write, and locks others out.
+        boolean isScratch = query.isEmpty() && file.toString().endsWith(Backups.SCRATCH);
         SQLiteConfig config = new SQLiteConfig();
         config.resetOpenMode(SQLiteOpenMode.READWRITE);
         config.resetOpenMode(SQLiteOpenMode.CREATE);
-        config.setOpenMode(mode);
+        config.setOpenMode(isScratch ? SQLiteOpenMode.READWRITE : mode);
         config.setBusyTimeout(BUSY_MILLIS_MAX);
-        return config.createConnection("jdbc:sqlite:" + uri(file) + query);
+        String options = isScratch ? "?vfs=unix-excl" : query;
+        return config.createConnection("jdbc:sqlite:" + uri(file) + options);
     }
 
     /**

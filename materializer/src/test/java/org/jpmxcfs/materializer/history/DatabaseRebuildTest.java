@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -15,6 +19,8 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.sqlite.Backups;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +39,35 @@ class DatabaseRebuildTest {
                 .exportTo(dir.resolve("config.db"), -1, ProgressListener.NONE);
         // then: a transaction has stored most of them before the end
         assertTrue(files.held > 0 && files.held < FILES / 2, files.held + " of " + FILES);
+    }
+
+    /** A write to a mapped file kills the process if the disk has just filled up. */
+    @Test
+    void shouldMapNoIndexIntoMemory() throws Exception {
+        // given
+        UUID journalId = UUID.randomUUID();
+        Path base = dir.resolve("base.db");
+        try (SqliteStore live = SqliteStore.open(dir.resolve("config.db"))) {
+            live.setJournal(journalId);
+            Backups.copyWhole(live.file(), base);
+        }
+        List<String> created = new ArrayList<>();
+
+        // when
+        try (WatchService watch = dir.getFileSystem().newWatchService()) {
+            dir.register(watch, StandardWatchEventKinds.ENTRY_CREATE);
+            DatabaseRebuild.run(base, base, new LargeFiles(), journalId, 6, ProgressListener.NONE);
+            Files.createFile(dir.resolve("end"));
+            while (!created.contains("end")) {
+                WatchKey key = watch.take();
+                key.pollEvents().forEach(event -> created.add(event.context().toString()));
+                key.reset();
+            }
+        }
+
+        // then
+        assertTrue(created.contains("base.db.rebuilding-wal"), created::toString);
+        assertTrue(created.stream().noneMatch(name -> name.endsWith("-shm")), created::toString);
     }
 
     /** Creates files, writes each, and truncates it to its size, for which it is read. */
