@@ -3,7 +3,7 @@ package org.jpmxcfs.transport.corosync.simulation;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.LongStream;
+import org.jpmxcfs.transport.seeds.Seeds;
 import org.jpmxcfs.transport.seeds.Violation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,7 @@ class CpgSimulationTest {
     void shouldKeepOneTreeUnderRandomFaults() {
         CpgTally tally = new CpgTally();
 
-        LongStream.range(FIRST, FIRST + SEEDS).parallel().forEach(seed -> tally.add(run(seed)));
+        Seeds.play(FIRST, SEEDS, seed -> tally.add(run(seed)));
 
         System.out.println(tally);
         assertTrue(tally.transfers() > SEEDS, () -> "hardly any transfer: " + tally);
@@ -61,10 +61,6 @@ class CpgSimulationTest {
     }
 
     private static CpgSimulation run(long seed) {
-        try {
-            return CpgSimulation.run(seed, CpgSimulation.Sabotage.NOTHING);
-        } catch (RuntimeException failure) {
-            throw new AssertionError("seed " + seed + " fails: " + failure.getMessage(), failure);
-        }
+        return CpgSimulation.run(seed, CpgSimulation.Sabotage.NOTHING);
     }
 }
