@@ -2,15 +2,15 @@ package org.jpmxcfs.bench.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.LongStream;
+import org.jpmxcfs.transport.seeds.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clusters under all faults, with fresh seeds in each run, which are printed. {@code
- * -Dsimulation.seeds=N -Dsimulation.first=S} choose others; a seed that fails is printed, and
- * becomes a case of {@link #shouldKeepWhatOnceWasBroken}.
+ * Clusters under all faults, with fresh seeds in each run. {@code -Dsimulation.seeds=N
+ * -Dsimulation.first=S} choose others; a seed that fails is printed, and becomes a case of {@link
+ * #shouldKeepWhatOnceWasBroken}.
  */
 class SimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 1000);
@@ -18,10 +18,9 @@ class SimulationTest {
 
     @Test
     void shouldKeepAllPromisesUnderRandomFaults() {
-        System.out.println("seeds from " + FIRST + " on, " + SEEDS + " of them");
         Tally tally = new Tally();
 
-        LongStream.range(FIRST, FIRST + SEEDS).parallel().forEach(seed -> tally.add(run(seed)));
+        Seeds.play(FIRST, SEEDS, seed -> tally.add(Simulation.run(seed)));
 
         assertTrue(tally.leaders() > SEEDS, () -> "hardly any election: " + tally);
         assertTrue(tally.acknowledged() > 50 * SEEDS, () -> "hardly any work: " + tally);
@@ -34,20 +33,13 @@ class SimulationTest {
      * there was a second one. 221658: a snapshot that went on after its receiver had started over.
      * 32020031430: one in very small parts, which takes longer than an election. 911025405: two
      * requests with one number, as it was chosen before an older copy of the disk had caught up.
+     * 2000006844: a standby whose snapshot held entries that all voters had lost with their power.
      */
     @ParameterizedTest
-    @ValueSource(longs = {735, 110453, 35754278932L, 221658, 32020031430L, 911025405})
+    @ValueSource(longs = {735, 110453, 35754278932L, 221658, 32020031430L, 911025405, 2000006844})
     void shouldKeepWhatOnceWasBroken(long seed) {
-        Simulation run = run(seed);
+        Simulation run = Simulation.run(seed);
 
         assertTrue(run.oracle().leaderCount() > 0);
-    }
-
-    private static Simulation run(long seed) {
-        try {
-            return Simulation.run(seed);
-        } catch (RuntimeException failure) {
-            throw new AssertionError("seed " + seed + " fails: " + failure.getMessage(), failure);
-        }
     }
 }

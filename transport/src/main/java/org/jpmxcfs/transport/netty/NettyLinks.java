@@ -384,7 +384,7 @@ public final class NettyLinks implements Links, AutoCloseable {
             // A disconnected member that has a deleted value keeps it until this node restarts.
             values.values().removeIf(old -> old.length == 0);
             if (values.size() >= KEYS_MAX) {
-                String text = "status entry %s is not told to other nodes: more than %d keys";
+                String text = "status entry %s is not sent to other nodes: more than %d keys";
                 log.warn("values", text.formatted(key, KEYS_MAX));
                 return;
             }

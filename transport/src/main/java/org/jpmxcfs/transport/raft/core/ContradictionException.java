@@ -1,8 +1,8 @@
 package org.jpmxcfs.transport.raft.core;
 
 /**
- * The leader has other entries than those that are committed here. This happens only after a member
- * has continued from an older copy of its data directory without detecting it.
+ * The leader has other entries than those that are committed here. This happens only after a
+ * majority has lost entries: in a power failure, or by older copies of its data directories.
  */
 public final class ContradictionException extends IllegalStateException {
     private static final long serialVersionUID = 1L;

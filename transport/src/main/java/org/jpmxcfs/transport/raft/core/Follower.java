@@ -95,9 +95,11 @@ final class Follower {
     }
 
     private void requireSame(long index, long leaderTerm) {
-        long term = log.termAt(index);
-        if (index <= log.committedIndex() && term != Log.UNKNOWN && term != leaderTerm) {
-            throw contradiction(index, Math.min(term, leaderTerm));
+        // Of an entry before the mark it is only known that its term is no later than the mark's.
+        SnapshotMetadata mark = log.mark();
+        long term = index < mark.index() ? Math.min(leaderTerm, mark.term()) : log.termAt(index);
+        if (index <= log.committedIndex() && term != leaderTerm) {
+            throw contradiction(index - 1, Math.min(term, leaderTerm));
         }
     }
 
@@ -143,6 +145,7 @@ final class Follower {
         if (isFollowing) {
             recoveryDoubt.heardLeader(heartbeat.echo(), heartbeat.lastIndex());
             if (!log.isInstalling) {
+                requireSame(heartbeat.lastIndex(), heartbeat.term()); // it has opened its term
                 learnCommitted(heartbeat.committed(), step);
                 recoveryDoubt.caughtUp(durableMatch(), step);
             }

@@ -72,6 +72,38 @@ class ContradictionTest {
     }
 
     @Test
+    void shouldNoticeALeaderWhoseTermBeginsWithinItsSnapshot() {
+        // given
+        Replica standby = withSnapshotOf(5, 2);
+
+        // when
+        ContradictionException found =
+                assertThrows(
+                        ContradictionException.class,
+                        () -> standby.step(received(3, 4, 3, 2, 3, entry(4, 4)), 1));
+
+        // then
+        assertEquals(4, found.fromIndex());
+    }
+
+    @Test
+    void shouldFollowALeaderThatSendsWhatItsSnapshotHolds() {
+        Replica standby = withSnapshotOf(5, 2);
+
+        standby.step(received(3, 4, 3, 1, 6, entry(4, 2), entry(5, 2), entry(6, 4)), 1);
+
+        assertEquals(6, standby.log().committedIndex());
+    }
+
+    /** A leader that is told of as many entries as it has sends none before the next change. */
+    @Test
+    void shouldNoticeItByAHeartbeat() {
+        Input heartbeat = new Input.Received(3, new Message.Heartbeat(4, 3, 3, 0));
+
+        assertThrows(ContradictionException.class, () -> replica.step(heartbeat, 1));
+    }
+
+    @Test
     void shouldLeadWhileAMemberSaysThatItHasMore() {
         // given a leader whose only entry opened its term
         Replica leader = CommitNoticeTest.replica(settings);
@@ -90,6 +122,12 @@ class ContradictionTest {
         // then it does not count for what is committed here
         assertEquals(Role.LEADER, leader.termState().role());
         assertEquals(0, leader.log().committedIndex());
+    }
+
+    private Replica withSnapshotOf(long index, long term) {
+        SnapshotMetadata mark = new SnapshotMetadata(index, term, CommitNoticeTest.members(3));
+        return CommitNoticeTest.replica(
+                settings, new ReplicaRecovery(new Ballot(term, 3), mark, index, index, Doubt.NONE));
     }
 
     private static Input received(

@@ -94,7 +94,7 @@ class RestTest {
     void shouldAskForVotesWithinATimeoutWithoutALeader() {
         // given a follower that was told of a leader once
         Replica replica = replica(1, 2, 3);
-        replica.step(new Input.Received(2, new Message.Heartbeat(1, 0, 0, 0)), now);
+        replica.step(new Input.Received(2, new Message.Heartbeat(1, 0, 1, 0)), now);
 
         // when it sleeps as long as it may, and nothing happens
         int turns = 0;
@@ -115,7 +115,7 @@ class RestTest {
         int answers = 0;
         for (int i = 0; i < 6; i++) {
             now += RaftSettings.HEARTBEAT_NANOS;
-            Input heartbeat = new Input.Received(2, new Message.Heartbeat(1, 0, 0, 0));
+            Input heartbeat = new Input.Received(2, new Message.Heartbeat(1, 0, 1, 0));
             answers += follower.step(heartbeat, now).send.size();
         }
         assertEquals(3, answers);

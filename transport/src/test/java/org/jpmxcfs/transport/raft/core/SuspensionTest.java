@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A replica whose process was suspended while other nodes sent messages. */
 class SuspensionTest {
     private static final Input HEARTBEAT =
-            new Input.Received(2, new Message.Heartbeat(1, 0, 0, CommitNoticeTest.INCARNATION));
+            new Input.Received(2, new Message.Heartbeat(1, 0, 1, CommitNoticeTest.INCARNATION));
 
     private final RaftSettings settings = RaftSettings.defaults();
     private final Replica replica = CommitNoticeTest.replica(settings);
@@ -24,6 +25,9 @@ class SuspensionTest {
     @Test
     void shouldReadWhatWasSaidBeforeItMissesTheLeader() {
         // given a follower whose start the leader knows
+        List<Entry> opening = List.of(new Entry(1, 1, 2, 0, 0, new Mutation.TermOpened()));
+        step(new Input.Received(2, new Message.Append(1, 0, 0, 1, 1, 0, 1, opening)));
+        step(new Input.Persisted(1));
         step(HEARTBEAT);
         assertTrue(replica.isQuorate());
 
@@ -38,7 +42,7 @@ class SuspensionTest {
     @Test
     void shouldMissALeaderThatIsSilentWhileItListens() {
         // given a follower
-        step(new Input.Received(2, new Message.Heartbeat(1, 0, 0, 0)));
+        step(new Input.Received(2, new Message.Heartbeat(1, 0, 1, 0)));
 
         // when it hears nothing through many turns
         long end = now + RaftSettings.ELECTION_NANOS_MAX;

@@ -116,7 +116,7 @@ public final class ClusterMember extends ClusterOrdering {
     private volatile int promptReports; // go out each second, so that others compare the clocks
     private volatile NettyLinks links; // null before begin() and after it failed
     private volatile String rejoinTrouble = ""; // why the state cannot be given up yet
-    private boolean hasLostChanges; // that the cluster never had; watch thread only
+    private boolean hasLostChanges; // that the cluster lacks; watch thread only
 
     /**
      * Creates a member that has not begun; journal and materializer remain the caller's.
@@ -470,7 +470,7 @@ public final class ClusterMember extends ClusterOrdering {
         public void contradicted(long fromIndex) {
             runOnWatchThread(() -> logLostChanges(fromIndex));
             divergence.requestResync(
-                    "CRITICAL: the data directory was an older copy, and this node has changes that the cluster never had, from entry %d on: its state is kept beside the database"
+                    "CRITICAL: this node has changes that the cluster lacks, from entry %d on, after an older copy of a data directory or a power failure: its state is kept beside the database"
                             .formatted(fromIndex));
         }
 
@@ -648,7 +648,7 @@ public final class ClusterMember extends ClusterOrdering {
         } catch (IOException e) {
             LOG.error("the changes that are lost cannot be listed: {}", e.getMessage());
         }
-        paths.forEach(path -> LOG.error("lost, as the cluster never had it: a change of {}", path));
+        paths.forEach(path -> LOG.error("lost, as the cluster lacks it: a change of {}", path));
     }
 
     /** Invalidates journal and state, and takes part as a node that has just joined. */
