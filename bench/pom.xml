@@ -13,9 +13,7 @@
   <description>Benchmarks, and the checks over all modules.</description>
 
   <properties>
-    <!-- Simulations are long, and benchmarks run with the options of this virtual machine. -->
-    <test.jvm.short/>
-    <!-- With Java's second compiler the simulations take half the processor time. -->
+    <!-- With Java's second compiler the simulations take half the processor time. Benchmarks run with these options, too. -->
     <test.jvm.short>-XX:+UseSerialGC</test.jvm.short>
   </properties>
 

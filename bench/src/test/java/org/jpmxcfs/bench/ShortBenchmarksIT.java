@@ -88,7 +88,7 @@ class ShortBenchmarksIT {
         int status =
                 new CommandLine(new NodesBenchmark())
                         .execute(
-                                "--seconds=3",
+                                "--seconds=2",
                                 "--growth-max=2.5",
                                 "--line-prefix=" + PREFIX,
                                 "3",

@@ -2,7 +2,7 @@ package org.jpmxcfs.bench.cluster;
 
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.bench.CostGrowth;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
@@ -83,9 +83,9 @@ public final class NodesBenchmark implements Callable<Integer> {
                 BenchCluster cluster = new BenchCluster(scratch.directory(), size)) {
             double linkedSeconds = cluster.awaitLinks();
             cluster.awaitLeader();
-            pass(seconds / 2.0); // the start may still cause work
+            TimeUnit.MILLISECONDS.sleep(500L * seconds); // the start may still cause work
             Usage before = Usage.now();
-            pass(seconds);
+            TimeUnit.SECONDS.sleep(seconds);
             Usage idle = Usage.now().since(before);
             SubmitLoad load = new SubmitLoad(List.of(cluster.leader()), 1);
             load.run(seconds);
@@ -109,13 +109,6 @@ public final class NodesBenchmark implements Callable<Integer> {
                     result.cpuMicros(),
                     switches);
             return node;
-        }
-    }
-
-    private static void pass(double seconds) {
-        long end = System.nanoTime() + (long) (seconds * 1e9);
-        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-            LockSupport.parkNanos(left);
         }
     }
 }

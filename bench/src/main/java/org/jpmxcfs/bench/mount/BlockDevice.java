@@ -75,14 +75,15 @@ public final class BlockDevice {
 
     /**
      * Waits until the device is idle, so that earlier writes are not counted with later ones.
-     * Returns before changed files would count as quiet again.
+     * Returns before changed files would count as quiet again, and within {@code secondsMax}.
      */
-    void awaitQuiet() throws IOException {
+    void awaitQuiet(long secondsMax) throws IOException {
+        long nanosMax = Math.min(QUIET_NANOS_MAX, TimeUnit.SECONDS.toNanos(secondsMax));
         long startNanos = System.nanoTime();
         long sinceNanos = startNanos;
         long before = bytesWritten();
         while (System.nanoTime() - sinceNanos < QUIET_NANOS
-                && System.nanoTime() - startNanos < QUIET_NANOS_MAX) {
+                && System.nanoTime() - startNanos < nanosMax) {
             LockSupport.parkNanos(POLL_NANOS);
             long now = bytesWritten();
             if (now != before) {

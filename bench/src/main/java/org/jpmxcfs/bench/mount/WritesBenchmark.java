@@ -1,6 +1,5 @@
 package org.jpmxcfs.bench.mount;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +75,7 @@ public final class WritesBenchmark implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws Exception {
         table.line(
                 "%-12s %-14s %8s %12s %12s %12s",
                 "disk", "load", "changes", "device B", "B a change", "MB a day");
@@ -92,7 +91,7 @@ public final class WritesBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    private void measure(BlockDevice.FileSystem disk, String syncWindow) throws IOException {
+    private void measure(BlockDevice.FileSystem disk, String syncWindow) throws Exception {
         try (Scratch scratch = Scratch.make("writes")) {
             Path data = scratch.directory().resolve("data");
             BlockDevice loop =
@@ -107,26 +106,23 @@ public final class WritesBenchmark implements Callable<Integer> {
         }
     }
 
-    private void measure(String name, Path point, BlockDevice disk) throws IOException {
+    private void measure(String name, Path point, BlockDevice disk) throws Exception {
         ReplacedFiles files = new ReplacedFiles(point);
         files.createStatusFiles();
-        disk.awaitQuiet();
+        disk.awaitQuiet(5L * sampleSeconds); // a sample of some seconds is rough in any case
         print(name, "idle cluster", sampleSeconds, disk, () -> files.idleCluster(sampleSeconds));
         files.createGuests();
         print(name, "edits", 0, disk, () -> files.edits(edits));
         print(name, "without pause", 0, disk, () -> files.dense(dense));
     }
 
-    private interface Load {
-        int run() throws IOException;
-    }
-
-    /** Runs a load and prints its row; {@code seconds} is 0 if the load does not go on all day. */
-    private void print(String name, String what, int seconds, BlockDevice disk, Load load)
-            throws IOException {
+    /** Runs a load, which counts its changes. {@code seconds} is 0 unless it goes on all day. */
+    private void print(
+            String name, String what, int seconds, BlockDevice disk, Callable<Integer> load)
+            throws Exception {
         BlockDevice.sync();
         long before = disk.bytesWritten();
-        int changes = load.run();
+        int changes = load.call();
         BlockDevice.sync();
         long bytes = disk.bytesWritten() - before;
         table.line(

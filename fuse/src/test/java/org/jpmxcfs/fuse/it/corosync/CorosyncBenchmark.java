@@ -199,7 +199,7 @@ public final class CorosyncBenchmark implements Callable<Integer> {
     }
 
     private static void print(String what, double own, double other) {
-        System.out.printf(
-                Locale.ROOT, "%-34s %10.1f %10.1f %7.2f%n", what, own, other, own / other);
+        String ratio = other == 0 ? "-" : String.format(Locale.ROOT, "%.2f", own / other);
+        System.out.printf(Locale.ROOT, "%-34s %10.1f %10.1f %7s%n", what, own, other, ratio);
     }
 }
