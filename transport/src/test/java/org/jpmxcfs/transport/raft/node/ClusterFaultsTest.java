@@ -126,6 +126,9 @@ class ClusterFaultsTest {
             TestNode full = leads ? cluster.leader() : cluster.follower();
             TestNode other = leads ? cluster.follower() : cluster.leader();
             assertTrue(full.submit("a").isDone());
+            await( // or that record would meet the full disk before the next change does
+                    "the commit is stored",
+                    () -> full.journal().committedIndex() == full.journal().lastIndex());
 
             List<Boolean> quorums = new CopyOnWriteArrayList<>();
             full.sequencer().onQuorumChange(() -> quorums.add(full.sequencer().isQuorate()));

@@ -130,7 +130,7 @@ final class TestCluster implements AutoCloseable {
         long end = System.nanoTime() + WAIT_NANOS_MAX;
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end >= 0) {
-                throw new AssertionError("not within 120 s: " + what);
+                throw new AssertionError("not within 10 minutes: " + what);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
         }
