@@ -52,7 +52,7 @@ final class SegmentFile {
     private static final int PAGE_BYTES = 4 << 10;
 
     /** For space that is filled and synced at once anyway; that saves most of the calls. */
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10);
+    static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10);
 
     /** Address space reserved for the syncs of each file, which is never touched. */
     private static final long MAPPED_BYTES = 1L << 30;

@@ -217,7 +217,9 @@ final class SegmentScan implements AutoCloseable {
         if (isComplete(word)) {
             return new Found(End.BROKEN, offset, newestIndexAfter(offset + WORD_BYTES));
         }
-        long next = offset + WORD_BYTES + (word == CLOSE ? 0 : unfinishedBytes());
+        // Chronicle writes the length word last, so a writer that died may have left a whole record
+        // without it. That record was never acknowledged, so it does not indicate a gap.
+        long next = offset + WORD_BYTES + (word == CLOSE ? 0 : intactLength(offset + WORD_BYTES));
         long newestIndexAfter = newestIndexAfter(next);
         if (newestIndexAfter != Long.MIN_VALUE) {
             long end = offset;
@@ -230,13 +232,8 @@ final class SegmentScan implements AutoCloseable {
         return new Found(end, offset, newestIndexAfter);
     }
 
-    /**
-     * Length of the record in the document that was being written, if it was complete when the
-     * writer died: Chronicle writes the length word last. That record was never acknowledged, so it
-     * does not indicate a gap.
-     */
-    private int unfinishedBytes() throws IOException {
-        long at = offset + WORD_BYTES;
+    /** Length of the intact record at a position; 0 if there is none. */
+    private int intactLength(long at) throws IOException {
         if (!load(at, RecordCodec.HEADER_BYTES)) {
             return 0;
         }
@@ -250,13 +247,15 @@ final class SegmentScan implements AutoCloseable {
         long newest = Long.MIN_VALUE;
         long at = (from + 3) & ~3L;
         while (load(at, RecordCodec.HEADER_BYTES)) {
-            int length = RecordCodec.possibleLength(window, (int) (at - windowAt));
-            ByteBuffer record = length > 0 && load(at, length) ? at(at, length) : null;
-            if (record != null && codec.isIntact(record)) {
-                newest = Math.max(newest, RecordCodec.index(record));
+            int length = intactLength(at);
+            if (length > 0) {
+                newest = Math.max(newest, RecordCodec.index(at(at, length)));
                 at += (length + 3) & ~3;
             } else {
-                at += WORD_BYTES;
+                // No header lies within zeros, of which an open segment has megabytes.
+                int loaded = (int) (windowAt + window.limit() - at);
+                int zeros = at(at, loaded).mismatch(SegmentFile.ZEROS);
+                at += Math.max(WORD_BYTES, (zeros - RecordCodec.HEADER_BYTES) & ~3);
             }
         }
         return newest;

@@ -138,6 +138,29 @@ class DamageTest {
         assertGoesOn(entries, 5);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 64 << 10, 128 << 10, 1 << 20})
+    void shouldFindALoneRecordAfterAnyNumberOfZeros(int around) throws Exception {
+        // given
+        write(1);
+        Path file = files().get(0);
+        byte[] whole = Files.readAllBytes(file);
+        int kept = offsets(file).get(5).intValue();
+        int last = offsets(file).get(PER_SEGMENT).intValue();
+        int end = (int) SegmentScan.walk(file, (at, bytes) -> true).offset();
+
+        for (int zeros = Math.max(8, around - 48); zeros < around + 48; zeros += 4) {
+            // when
+            ByteBuffer bytes = ByteBuffer.allocate(kept + zeros + end - last + around);
+            bytes.put(whole, 0, kept).put(kept + zeros, whole, last + 4, end - last - 4);
+            Files.write(file, bytes.array());
+
+            // then
+            SegmentScan.Found found = SegmentScan.walk(file, (at, record) -> true);
+            assertEquals(new SegmentScan.Found(SegmentScan.End.HOLE, kept, PER_SEGMENT), found);
+        }
+    }
+
     @Test
     void shouldNoticeACutSegmentThatAnotherOneFollows() throws Exception {
         // given
