@@ -6,9 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,10 +25,6 @@ import org.jpmxcfs.transport.raft.node.MarkFile;
 /** A data directory as a start finds it, and what is left of it wherever that start is killed. */
 final class FoundNode {
     private static final String GUEST = "nodes/node1/qemu-server/100.conf";
-    private static final int ROOM_BYTES = 64 << 10;
-
-    /** Whether {@code -Djpmxcfs.kill=all} asks for the long run. */
-    static final boolean IS_WHOLE = "all".equals(System.getProperty("jpmxcfs.kill"));
 
     Path dir;
 
@@ -91,43 +85,8 @@ final class FoundNode {
             // Most of a journal's newest file is room for entries.
             CommandRun.of("cp", "--archive", "--sparse=always", dir.toString(), copy.toString())
                     .requireSuccess();
-            if (!IS_WHOLE) {
-                shortenRoom(copy);
-            }
             killed.put(copy, call);
         }
-    }
-
-    /**
-     * Leaves open segments some of the megabytes of zeros at their end. Each look at a journal
-     * searches all of them for entries, which would take most of the time of a test.
-     */
-    private static void shortenRoom(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path segment : files.filter(file -> file.toString().endsWith(".cq4")).toList()) {
-                FileTime time = Files.getLastModifiedTime(segment);
-                try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-                    file.setLength(Math.min(file.length(), startOfRoom(file) + ROOM_BYTES));
-                }
-                Files.setLastModifiedTime(segment, time);
-            }
-        }
-    }
-
-    /** An offset from which the file holds only zeros. */
-    private static long startOfRoom(RandomAccessFile file) throws IOException {
-        byte[] zeros = new byte[ROOM_BYTES];
-        byte[] block = new byte[ROOM_BYTES];
-        long start = file.length();
-        while (start >= ROOM_BYTES) {
-            file.seek(start - ROOM_BYTES);
-            file.readFully(block);
-            if (!Arrays.equals(zeros, block)) {
-                break;
-            }
-            start -= ROOM_BYTES;
-        }
-        return start;
     }
 
     Path database() {

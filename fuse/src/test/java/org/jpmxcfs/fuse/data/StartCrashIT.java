@@ -28,21 +28,22 @@ import org.junit.jupiter.params.provider.MethodSource;
  * start ends in the state that an undisturbed one reaches.
  *
  * <p>Of kills at the same call between the same files, which most cases share, every fourth is
- * followed up. {@code -Djpmxcfs.kill=all} follows up all, with all the empty room of their
- * journals, and also kills at each write, which takes several times as long.
+ * followed up. {@code -Djpmxcfs.kill=all} follows up all, and also kills at each write, which takes
+ * several times as long.
  */
 class StartCrashIT {
     private static final String NAMES =
             "rename,renameat,renameat2,link,linkat,unlink,unlinkat,mkdir,rmdir";
     private static final String WRITES =
             NAMES + ",ftruncate,write,pwrite64,fallocate,fdatasync,fsync,msync";
-    private static final String CALLS = FoundNode.IS_WHOLE ? WRITES : NAMES;
+    private static final boolean IS_WHOLE = "all".equals(System.getProperty("jpmxcfs.kill"));
+    private static final String CALLS = IS_WHOLE ? WRITES : NAMES;
 
     @TempDir static Path temp;
 
     private static final Map<String, FoundNode> FOUND = new LinkedHashMap<>();
     private static final FoundNode.Points POINTS =
-            new FoundNode.Points(FoundNode.IS_WHOLE ? 1 : FoundNode.Points.REPETITIONS);
+            new FoundNode.Points(IS_WHOLE ? 1 : FoundNode.Points.REPETITIONS);
 
     /** Makes a data directory what a start finds. */
     @FunctionalInterface
