@@ -20,12 +20,13 @@ public record CommandRun(int status, String out, String err) {
     public static CommandRun of(String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine line = Main.commandLine(new PrintWriter(out), new PrintWriter(err));
+        String[] words = Main.withoutHelpCommand(args);
+        CommandLine line = Main.commandLine(new PrintWriter(out), new PrintWriter(err), words);
         int status =
                 line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                         .setUsageHelpAutoWidth(false)
                         .setUsageHelpWidth(80)
-                        .execute(Main.withoutHelpCommand(args));
+                        .execute(words);
         line.getOut().flush();
         return new CommandRun(status, out.toString(), err.toString());
     }
