@@ -31,8 +31,11 @@ public final class Cluster implements AutoCloseable {
         void sow(Member stopped) throws IOException;
     }
 
-    /** For daemons that share two processors with their clients, and live for a minute. */
-    public static final String SMALL = "-Xmx160m -XX:TieredStopAtLevel=1";
+    /**
+     * For daemons that share two processors with their clients, and live for a minute. A heap that
+     * grows would cost a full collection each time.
+     */
+    public static final String SMALL = "-Xms160m -Xmx160m -XX:TieredStopAtLevel=1";
 
     private final Path root;
     private final Lan lan;

@@ -7,13 +7,11 @@ import java.nio.file.Path;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.Workplace;
+import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.status.NodeStatus;
 
 /** A node under test: a Corosync, and a daemon that takes part in its cluster. */
 final class CorosyncNode implements GroupNode {
-    private static final String SMALL =
-            "-Xmx160m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"; // three share two processors
-
     private final CorosyncDaemon corosync;
     private final Daemon daemon;
 
@@ -23,7 +21,7 @@ final class CorosyncNode implements GroupNode {
      * @param root the directory of the node, where its Corosync is already
      */
     CorosyncNode(CorosyncDaemon corosync, Path root) throws IOException {
-        this(corosync, root, SMALL);
+        this(corosync, root, Cluster.SMALL);
     }
 
     /**

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Lan;
 
 /**
@@ -40,7 +41,6 @@ final class ProxmoxHost implements AutoCloseable {
     static final Path COROSYNC_CONF = Path.of("/etc/corosync/corosync.conf");
 
     private static final String OWN_UNIT = "/org/jpmxcfs/fuse/machine/systemd/jpmxcfs.service";
-    private static final String SMALL = "-Xmx160m -XX:TieredStopAtLevel=1";
     // TimeoutStopSec of the unit of pmxcfs. Its IPC loop can miss the signal.
     private static final long PMXCFS_STOP_SECONDS_MAX = 10;
 
@@ -289,7 +289,7 @@ final class ProxmoxHost implements AutoCloseable {
                 new ProcessBuilder(entering(command.toArray(String[]::new)))
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().put("JPMXCFS_JAVA_OPTS", SMALL);
+        builder.environment().put("JPMXCFS_JAVA_OPTS", Cluster.SMALL);
         return builder.start();
     }
 
