@@ -83,6 +83,7 @@ final class Appender implements Runnable {
         boolean goesOn = true;
         while (goesOn && !load.isStopped()) {
             goesOn = step();
+            load.pace().pause(0);
         }
     }
 

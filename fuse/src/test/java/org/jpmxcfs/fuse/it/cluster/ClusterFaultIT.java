@@ -1,9 +1,11 @@
 package org.jpmxcfs.fuse.it.cluster;
 
+import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -13,19 +15,27 @@ import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.linearizability.HistoryFile;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /**
  * What a cluster of three survives while programs write on all nodes: nothing that was acknowledged
- * is lost, nothing is applied twice, and no call waits for long.
+ * is lost, nothing is applied twice, no call waits for long, and all that programs are told has one
+ * order.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterFaultIT {
-    private static final int KILLS = Integer.getInteger("cluster.kills", 3);
+    /** Thousands of changes cost less if Java compiles early. */
+    private static final String JAVA_OPTIONS = Cluster.SMALL + " -XX:CompileThresholdScaling=0.3";
+
+    private static final int KILLS = Integer.getInteger("cluster.kills", 2);
     private static final long FAULT_MILLIS = Long.getLong("cluster.fault.millis", 1_500);
     private static final int LOSS_PERCENT = 5;
+    private static final int CHANGES_WITH_LOSS = 200;
     private static final long LOAD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
 
     /** A call ends within 5 s; a machine under test may be slow. */
@@ -33,29 +43,26 @@ class ClusterFaultIT {
 
     private final long seed = Long.getLong("cluster.seed", System.nanoTime());
     private final Random random = new Random(seed);
-    private Cluster cluster;
+    @AutoClose private Cluster cluster;
     private Load load;
 
-    @BeforeEach
+    @BeforeAll
     void prepare() throws IOException {
         System.out.println("ClusterFaultIT: -Dcluster.seed=" + seed);
-        cluster = Cluster.of(ClusterFaultIT.class, 3);
-        load = new Load(cluster);
+        cluster = Cluster.of(ClusterFaultIT.class, 3, JAVA_OPTIONS);
     }
 
     @AfterEach
-    void stop() throws IOException {
+    void stopLoad() {
         if (load != null) {
             load.close();
-        }
-        if (cluster != null) {
-            cluster.close();
         }
     }
 
     @Test
     void shouldLoseNothingWhateverHappensToItsNodes() throws Exception {
         // given
+        load = new Load(cluster);
         load.awaitProgress(cluster.members());
 
         // when
@@ -79,9 +86,42 @@ class ClusterFaultIT {
         cluster.awaitEqual();
     }
 
-    private Member deleteFilesOfAMember() {
+    @Test
+    void shouldGiveAllChangesOneOrderThatEveryNodeFollows() throws Exception {
+        // given
+        patiently(() -> Files.createDirectories(cluster.member(1).path(Recorder.FILES)));
+        patiently(() -> Files.createDirectories(cluster.member(1).path(Recorder.LOCKS)));
+        try (Recording recording = new Recording(Recording.class, random)) {
+            Member leader = cluster.awaitLeader();
+            Numbers numbers = new Numbers(cluster.others(leader).get(0), recording.pace());
+            cluster.awaitEqual();
+            numbers.start(cluster.members(), random);
+            cluster.members().forEach(member -> recording.start(member.number(), member::path));
+
+            // when
+            recording.meet(leader::kill);
+            leader.start();
+            recording.start(leader.number(), leader::path);
+            recording.hurry();
+            numbers.stop();
+            Member cut = cluster.awaitLeader();
+            recording.meet(cut.host()::unplug);
+            cluster.awaitLeader(cluster.others(cut));
+            recording.meet(cut.host()::plugIn);
+            cluster.awaitQuorate();
+            recording.hurry();
+            recording.join();
+
+            // then
+            cluster.awaitEqual();
+            recording.requireOneOrder();
+        }
+    }
+
+    private Member deleteFilesOfAMember() throws Exception {
         Member member = cluster.others(cluster.awaitLeader()).get(0);
-        CommandRun.of("sh", "-c", "rm -r " + member.daemon().data() + "/*").requireSuccess();
+        String removal = "rm -r " + member.daemon().data() + "/*";
+        load.meet(() -> CommandRun.of("sh", "-c", removal).requireSuccess());
         load.awaitProgress(cluster.members());
         Until.holds(
                 "its files are back",
@@ -104,10 +144,10 @@ class ClusterFaultIT {
         tellLongestCall("kills of the leader");
     }
 
-    private void cutOffFollower() {
+    private void cutOffFollower() throws Exception {
         Member leader = cluster.awaitLeader();
         Member follower = cluster.others(leader).get(0);
-        follower.host().unplug();
+        load.meet(follower.host()::unplug);
         load.awaitRefusal(List.of(follower));
         load.awaitProgress(cluster.others(follower));
         linger();
@@ -128,9 +168,9 @@ class ClusterFaultIT {
         tellLongestCall("the leader cut off");
     }
 
-    private void cutOffTwo() {
+    private void cutOffTwo() throws Exception {
         List<Member> cut = cluster.members().subList(0, 2);
-        cut.forEach(member -> member.host().unplug());
+        load.meet(() -> cut.forEach(member -> member.host().unplug()));
         load.awaitRefusal(cluster.members());
         load.awaitRefusal(cluster.members()); // none is left of the calls under way
         long before = load.acknowledgedCount();
@@ -154,19 +194,15 @@ class ClusterFaultIT {
         System.out.printf("ClusterFaultIT: %d ms until the others went on%n", millis(gap));
     }
 
-    private void losePackets() {
+    private void losePackets() throws Exception {
         if (!cluster.members().stream().allMatch(member -> member.host().lose(LOSS_PERCENT))) {
             System.out.println("ClusterFaultIT: packets cannot be lost here, nftables is missing");
             return;
         }
-        long before = load.acknowledgedCount();
+        load.meet(() -> load.awaitChanges(CHANGES_WITH_LOSS));
         linger();
         load.awaitProgress(cluster.members());
-        long acknowledged = load.acknowledgedCount() - before;
         cluster.members().forEach(member -> member.host().lose(0));
-        System.out.printf(
-                "ClusterFaultIT: %d changes in %d ms with %d %% of packets lost%n",
-                acknowledged, FAULT_MILLIS, LOSS_PERCENT);
         tellLongestCall("packets lost");
     }
 

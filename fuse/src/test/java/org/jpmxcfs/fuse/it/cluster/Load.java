@@ -16,25 +16,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.fuse.it.cluster.Pace.Fault;
 import org.jpmxcfs.fuse.it.linearizability.Call;
 
 /** Programs that write through the mounts of all nodes at once, until they are stopped. */
 public final class Load implements AutoCloseable {
-    /** Something that happens to the cluster. */
-    interface Fault {
-        void happen() throws Exception;
-    }
-
     /** The directory of everything that is written. */
     static final String DIRECTORY = "load";
 
     private static final int PROGRAMS_A_NODE = 2;
+    private static final int CHANGES_BEFORE_A_FAULT = 100;
     private static final long JOIN_MILLIS_MAX = CommandRun.LIMIT.toMillis();
     private static final long NONE_YET = Long.MAX_VALUE;
 
     private final Cluster cluster;
     private final List<Appender> appenders = new ArrayList<>();
     private final Map<Appender, Thread> threads = new HashMap<>();
+    private final Pace pace = new Pace();
     private final long versionBefore;
     private final Queue<Call> history = new ConcurrentLinkedQueue<>();
     private final AtomicLong longestNanos = new AtomicLong();
@@ -68,6 +66,17 @@ public final class Load implements AutoCloseable {
     /** Returns when every program on these nodes has written more. */
     public void awaitProgress(List<Member> members) {
         awaitMore("progress", members, Appender::acknowledgedCount);
+    }
+
+    /** Returns when the programs together have made so many more changes. */
+    void awaitChanges(int count) {
+        long wanted = acknowledgedCount() + count;
+        Until.holds(
+                count + " changes",
+                () -> {
+                    requireNoProblem();
+                    return acknowledgedCount() >= wanted;
+                });
     }
 
     /** Returns when every program on these nodes was told that there is no quorum. */
@@ -105,18 +114,32 @@ public final class Load implements AutoCloseable {
         return gapNanos;
     }
 
+    /** Lets something happen while all programs write without a pause. */
+    void meet(Fault fault) throws Exception {
+        pace.hurryThrough(
+                () -> {
+                    awaitProgress(cluster.members());
+                    awaitChanges(CHANGES_BEFORE_A_FAULT);
+                    fault.happen();
+                });
+    }
+
     /**
-     * Lets something happen.
+     * The same, until a change was acknowledged that was asked for after it.
      *
-     * @return nanoseconds from then until a change was acknowledged that was asked for after it
+     * @return nanoseconds from the fault until then
      */
     long gapAfter(Fault fault) throws Exception {
-        long beginNanos = System.nanoTime();
-        fault.happen();
-        firstEndNanos.set(NONE_YET);
-        watchedSinceNanos = System.nanoTime();
-        Until.holds("an acknowledged change", () -> firstEndNanos.get() != NONE_YET);
-        return firstEndNanos.get() - beginNanos;
+        AtomicLong beginNanos = new AtomicLong();
+        meet(
+                () -> {
+                    beginNanos.set(System.nanoTime());
+                    fault.happen();
+                    firstEndNanos.set(NONE_YET);
+                    watchedSinceNanos = System.nanoTime();
+                    Until.holds("an acknowledged change", () -> firstEndNanos.get() != NONE_YET);
+                });
+        return firstEndNanos.get() - beginNanos.get();
     }
 
     /** The longest that any call has taken, since this was last asked. */
@@ -162,6 +185,10 @@ public final class Load implements AutoCloseable {
     @Override
     public void close() {
         stopped = true;
+    }
+
+    Pace pace() {
+        return pace;
     }
 
     boolean isStopped() {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.it.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +31,7 @@ final class Numbers {
     private static final long JOIN_MILLIS_MAX = CommandRun.LIMIT.toMillis();
 
     private final Member writer;
+    private final Pace pace;
     private final List<Thread> threads = new ArrayList<>();
     private volatile long written;
     private final AtomicLong seenCount = new AtomicLong();
@@ -38,8 +40,9 @@ final class Numbers {
     private volatile String problem;
 
     /** Makes the files; nobody writes or reads yet. */
-    Numbers(Member writer) {
+    Numbers(Member writer, Pace pace) {
         this.writer = writer;
+        this.pace = pace;
         Cluster.patiently(() -> Files.createDirectory(writer.path("numbers")));
         for (int i = 0; i < FILES; i++) {
             Path file = file(writer, i);
@@ -64,6 +67,7 @@ final class Numbers {
             assertFalse(thread.isAlive(), "a program still waits");
         }
         assertNull(problem);
+        assertTrue(written > 0 && seenCount.get() > 0, "nothing was written, or nothing read");
         System.out.printf(
                 "Numbers: %d written, then %s; %d looks%n", written, lastReply, seenCount.get());
     }
@@ -90,7 +94,7 @@ final class Numbers {
                 reply = Reply.of(e);
             }
             lastReply = reply;
-            LockSupport.parkNanos(PAUSE_NANOS);
+            pace.pause(PAUSE_NANOS);
         }
     }
 
@@ -102,11 +106,11 @@ final class Numbers {
                 long number = Long.parseLong(Files.readString(file(reader, file)));
                 seen.saw(file, number).ifPresent(what -> problem = reader.name() + ": " + what);
                 seenCount.incrementAndGet();
+                pace.pause(PAUSE_NANOS);
             } catch (IOException e) {
-                // A dead daemon: it is looked at again when it is there again.
+                // A dead daemon: it is looked at as soon as it is there again.
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 

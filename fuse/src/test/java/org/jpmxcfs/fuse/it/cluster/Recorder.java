@@ -13,7 +13,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import jnr.ffi.LastError;
 import jnr.ffi.LibraryLoader;
@@ -60,6 +59,7 @@ public final class Recorder implements Runnable {
     private final int node;
     private final Function<String, Path> mount;
     private final Random random;
+    private final Pace pace;
     private final AtomicLong sizes;
     private final Queue<Call> history;
     private final Queue<Action> planned = new ArrayDeque<>(); // what follows on the last one
@@ -77,11 +77,13 @@ public final class Recorder implements Runnable {
             int node,
             Function<String, Path> mount,
             Random random,
+            Pace pace,
             AtomicLong sizes,
             Queue<Call> history) {
         this.node = node;
         this.mount = mount;
         this.random = random;
+        this.pace = pace;
         this.sizes = sizes;
         this.history = history;
     }
@@ -97,7 +99,7 @@ public final class Recorder implements Runnable {
         boolean goesOn = true;
         while (goesOn && !stopped) {
             goesOn = step();
-            LockSupport.parkNanos((long) (random.nextDouble() * PAUSE_NANOS_MAX));
+            pace.pause((long) (random.nextDouble() * PAUSE_NANOS_MAX));
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.fuse.it.cluster.Pace.Fault;
 import org.jpmxcfs.fuse.it.linearizability.Call;
 import org.jpmxcfs.fuse.it.linearizability.HistoryFile;
 import org.jpmxcfs.fuse.it.linearizability.Linearizability;
@@ -31,10 +32,12 @@ public final class Recording implements AutoCloseable {
     private static final int CALLS_MIN = 100;
     private static final int PROGRAMS_A_NODE = 2;
     private static final long PHASE_MILLIS = Long.getLong("cluster.phase.millis", 1_500);
+    private static final int HURRIED_CALLS = Integer.getInteger("cluster.phase.calls", 200);
     private static final long JOIN_MILLIS_MAX = CommandRun.LIMIT.toMillis();
 
     private final Class<?> test;
     private final Random random;
+    private final Pace pace = new Pace();
     private final Queue<Call> history = new ConcurrentLinkedQueue<>();
     private final AtomicLong sizes = new AtomicLong();
     private final Map<Recorder, Thread> threads = new HashMap<>();
@@ -52,7 +55,7 @@ public final class Recording implements AutoCloseable {
     public void start(int node, Function<String, Path> mount) {
         for (int i = 0; i < PROGRAMS_A_NODE; i++) {
             Random own = new Random(random.nextLong());
-            Recorder recorder = new Recorder(node, mount, own, sizes, history);
+            Recorder recorder = new Recorder(node, mount, own, pace, sizes, history);
             Thread thread = new Thread(recorder, "recorder");
             thread.setDaemon(true);
             threads.put(recorder, thread);
@@ -60,11 +63,30 @@ public final class Recording implements AutoCloseable {
         }
     }
 
-    /** Lets them work for a while. */
-    public void linger() {
-        int before = history.size();
+    /** The pace of its programs, for others to keep. */
+    Pace pace() {
+        return pace;
+    }
+
+    /** Lets something happen in the middle of many calls, and the programs work on for a while. */
+    public void meet(Fault fault) throws Exception {
+        pace.hurryThrough(
+                () -> {
+                    awaitCalls();
+                    fault.happen();
+                    awaitCalls();
+                });
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PHASE_MILLIS));
-        Until.holds("enough is recorded", () -> history.size() - before > CALLS_MIN / 4);
+    }
+
+    /** Lets the programs make many calls in a short time. */
+    public void hurry() throws Exception {
+        pace.hurryThrough(this::awaitCalls);
+    }
+
+    private void awaitCalls() {
+        int wanted = history.size() + HURRIED_CALLS;
+        Until.holds("enough is recorded", () -> history.size() >= wanted);
     }
 
     /** Ends all programs; returns when they have ended. */

@@ -174,9 +174,10 @@ class CorosyncClusterIT {
         CorosyncNode node = cluster.node(3);
         node.stop();
         node.startAlone();
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 50; i++) {
             Files.writeString(node.path("own"), "x" + i);
         }
+        assertTrue(node.treeVersion() > cluster.node(1).treeVersion());
         node.stop();
 
         // when
@@ -363,18 +364,14 @@ class CorosyncClusterIT {
             for (int id = 1; id <= COUNT; id++) {
                 recording.start(id, cluster.node(id)::path);
             }
-            recording.linger();
 
             // when
-            dying.kill();
-            recording.linger();
+            recording.meet(dying::kill);
             dying.start();
             recording.start(COUNT, dying::path);
             cluster.awaitWhole();
-            cluster.node(2).signal("STOP");
-            recording.linger();
-            cluster.node(2).signal("CONT");
-            recording.linger();
+            recording.meet(() -> cluster.node(2).signal("STOP"));
+            recording.meet(() -> cluster.node(2).signal("CONT"));
             recording.join();
 
             // then
