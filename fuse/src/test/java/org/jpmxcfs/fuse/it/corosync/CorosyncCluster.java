@@ -68,6 +68,11 @@ final class CorosyncCluster implements AutoCloseable {
     /** Returns when all trees have the same version; nothing may change them meanwhile. */
     void awaitEqual() {
         awaitWhole();
+        awaitSameVersion();
+    }
+
+    /** The same with whichever engine, and whether or not they take changes. */
+    void awaitSameVersion() {
         Until.holds(
                 "same version on all",
                 () -> nodes.stream().map(CorosyncNode::treeVersion).distinct().count() == 1);

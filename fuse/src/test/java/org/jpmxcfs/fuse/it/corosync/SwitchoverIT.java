@@ -28,16 +28,23 @@ import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Lan;
+import org.jpmxcfs.fuse.it.cluster.Pace;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/** A cluster that changes its engine while it works, from Corosync to the own one and back. */
+/**
+ * A cluster that changes its engine while it works, from Corosync to the own one and back. Each
+ * test runs by itself too; in their order, each finds the engine that it needs.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SwitchoverIT {
     private static final int COUNT = Integer.getInteger("switchover.nodes", 3);
 
@@ -61,18 +68,18 @@ class SwitchoverIT {
         }
     }
 
-    @BeforeEach
-    void awaitWhole() {
-        cluster.awaitWhole();
-    }
-
     @Test
+    @Order(2)
     void shouldLoseNothingWhileClientsWriteOnEveryNode() throws Exception {
         // given
+        use(COROSYNC);
+        patiently(() -> Files.writeString(cluster.node(3).path("long-before"), "kept"));
         patiently(() -> Files.createDirectory(cluster.node(1).path("written")));
         patiently(() -> Files.createDirectory(cluster.node(1).path("firewall")));
         cluster.awaitEqual();
-        List<Client> clients = cluster.nodes().stream().limit(3).map(Client::new).toList();
+        Pace pace = new Pace();
+        List<Client> clients =
+                cluster.nodes().stream().limit(3).map(node -> new Client(node, pace)).toList();
         clients.forEach(Thread::start);
         awaitProgress(clients);
 
@@ -80,13 +87,13 @@ class SwitchoverIT {
         CommandRun plan = switchTo("netty", "--dry-run");
         List<String> before = modes();
         restartPauses(clients);
-        switchTo("netty");
+        pace.hurryThrough(() -> switchTo("netty"));
         awaitProgress(clients);
         printPause("to netty", clients);
         List<String> between = modes();
         Until.holds("Proxmox's tools see a quorum", SwitchoverIT::showsQuorum);
         restartPauses(clients);
-        switchTo("corosync");
+        pace.hurryThrough(() -> switchTo("corosync"));
         awaitProgress(clients);
         printPause("to corosync", clients);
         for (Client client : clients) {
@@ -102,6 +109,7 @@ class SwitchoverIT {
         assertEquals(List.of(COROSYNC), before);
         assertEquals(List.of(OWN_ENGINE), between);
         assertEquals(List.of(COROSYNC), modes());
+        requireHistory(cluster.node(1).path("long-before"));
         cluster.awaitEqual();
         for (Client client : clients) {
             for (CorosyncNode node : cluster.nodes()) {
@@ -113,8 +121,10 @@ class SwitchoverIT {
     }
 
     @Test
+    @Order(4)
     void shouldEndWithOneEngineWhenNodesDieMeanwhile() throws Exception {
         // given
+        use(COROSYNC);
         patiently(() -> Files.writeString(cluster.node(3).path("before"), "kept"));
         Switchover switchover =
                 Switchover.begin(
@@ -144,13 +154,8 @@ class SwitchoverIT {
         Until.holds("all use one engine", SwitchoverIT::isSettled);
         patiently(() -> Files.writeString(cluster.node(3).path("after"), "kept"));
         cluster.node(1).clusterStatus("--verify").requireSuccess();
-        if (modes().equals(List.of(OWN_ENGINE))) {
-            requireHistory(cluster.node(1).path("before"));
-            restartWithOldOption(cluster.node(2));
-            switchTo("corosync");
-        }
         requireHistory(cluster.node(1).path("before"));
-        cluster.awaitEqual();
+        cluster.awaitSameVersion();
         for (CorosyncNode node : cluster.nodes()) {
             assertEquals("kept", Files.readString(node.path("before")));
             assertEquals("kept", Files.readString(node.path("after")));
@@ -158,8 +163,10 @@ class SwitchoverIT {
     }
 
     @Test
+    @Order(1)
     void shouldReturnToCorosyncWhenTheNewEngineFindsNoMajority() throws Exception {
         // given
+        use(COROSYNC);
         Switchover switchover =
                 Switchover.begin(
                         new MountedFiles(cluster.node(1).path("")),
@@ -181,10 +188,10 @@ class SwitchoverIT {
                             });
             // It ends when it has given its lock back, which takes an engine that works.
             DaemonThreads.create("decision", decision).start();
-            Until.holds("all begin with it", () -> modes().equals(List.of(OWN_ENGINE)));
+            Until.holds("all begin with it", () -> allUse(OWN_ENGINE));
 
             // then
-            Until.holds("all are back", () -> modes().equals(List.of(COROSYNC)) && isSettled());
+            Until.holds("all are back", () -> allUse(COROSYNC) && isSettled());
             decision.get();
             patiently(() -> Files.writeString(cluster.node(2).path("returned"), "kept"));
             cluster.awaitEqual();
@@ -194,11 +201,11 @@ class SwitchoverIT {
     }
 
     @Test
+    @Order(5)
     void shouldRefuseChangesOnANodeWithFilesFromBeforeTheChange() throws Exception {
         // given
         CorosyncNode node = cluster.node(COUNT);
-        switchTo("netty");
-        Until.holds("all have changed", SwitchoverIT::isSettled);
+        use(OWN_ENGINE);
         node.stop();
         Path data = node.daemon().data();
         Path kept = node.daemon().beside("kept");
@@ -226,12 +233,13 @@ class SwitchoverIT {
                 });
         assertThrows(IOException.class, () -> Files.createFile(node.path("lost")));
 
-        // when it goes on alone after half a minute, restarts, and the others start later
+        // when it goes on alone after half a minute, restarts, and the others start later, by units
+        // that were written for the old engine
         patiently(() -> Files.createFile(node.path("alone")));
         node.stop();
         node.start();
         for (CorosyncNode other : others) {
-            other.launch();
+            other.daemon().launchInForeground("--no-ipc", "--move-stray", "--engine=corosync");
         }
         Until.holds(
                 "it says why",
@@ -246,15 +254,18 @@ class SwitchoverIT {
         FileTree.delete(data);
         Files.move(kept, data);
         node.start();
+        others.forEach(other -> other.daemon().awaitMounted());
         Until.holds("all use one engine", SwitchoverIT::isSettled);
-        switchTo("corosync");
+        assertEquals(List.of(OWN_ENGINE), modes());
+        String log = others.get(0).daemon().foregroundErr();
+        assertTrue(log.contains("--engine=corosync has no effect"), log);
     }
 
     @Test
+    @Order(6)
     void shouldTakeOutMembersWithoutAMountBeforeTheChangeToCorosync() throws Exception {
         // given
-        switchTo("netty");
-        Until.holds("all have changed", SwitchoverIT::isSettled);
+        use(OWN_ENGINE);
         try (Daemon witness = join(COUNT + 1, "--witness");
                 Daemon standby = join(COUNT + 2, "--standby")) {
             Until.holds(
@@ -286,16 +297,25 @@ class SwitchoverIT {
         String mount = cluster.node(1).path("").toString();
         CommandRun invited = CommandRun.inside("cluster", "invite", name, kind, mount);
         String token = invited.requireSuccess().out().lines().findFirst().orElseThrow();
-        joined.runOnData("cluster", "join", token, "--node=" + name, "--address=" + host.address())
-                .requireSuccess();
+        String[] command = {
+            "cluster",
+            "join",
+            token,
+            "--node=" + name,
+            "--address=" + host.address(),
+            "--data-dir=" + joined.data()
+        };
+        host.inside(() -> CommandRun.inside(command)).requireSuccess();
         joined.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL);
         joined.launchInForeground("--no-ipc");
         return joined;
     }
 
     @Test
+    @Order(3)
     void shouldLeaveNoRequestWhenTheCommandIsInterrupted() throws Exception {
         // given a node that does not answer, so that the command waits
+        use(COROSYNC);
         Path request = cluster.node(1).path(SwitchoverFiles.REQUEST);
         cluster.node(3).signal("STOP");
         try {
@@ -331,13 +351,20 @@ class SwitchoverIT {
         assertTrue(history.out().contains("before"), history::toString);
     }
 
-    /** As a unit does that was written for the old engine. */
-    private static void restartWithOldOption(CorosyncNode node) throws IOException {
-        node.stop();
-        node.daemon().startInForeground("--no-ipc", "--move-stray", "--engine=corosync");
-        Until.holds("it is back", SwitchoverIT::isSettled);
-        String log = node.daemon().foregroundErr();
-        assertTrue(log.contains("--engine=corosync has no effect"), log);
+    /** Returns when all nodes work with this engine, by its name in the status. */
+    private static void use(String mode) {
+        Until.holds("all use one engine", SwitchoverIT::isSettled);
+        if (!allUse(mode)) {
+            switchTo(mode.equals(OWN_ENGINE) ? "netty" : "corosync");
+            Until.holds("all have changed", () -> allUse(mode) && isSettled());
+        }
+        if (mode.equals(COROSYNC)) {
+            cluster.awaitWhole();
+        }
+    }
+
+    private static boolean allUse(String mode) {
+        return cluster.nodes().stream().allMatch(node -> node.status().order().mode().equals(mode));
     }
 
     private static boolean isSettled() {
@@ -391,14 +418,16 @@ class SwitchoverIT {
     /** Writes one file after the other. */
     private static final class Client extends Thread {
         private final CorosyncNode node;
+        private final Pace pace;
         private final Queue<String> written = new ConcurrentLinkedQueue<>();
         private volatile boolean isStopped;
         private volatile boolean hasMissedCluster; // in .members
         private volatile long longestNanos; // between two changes, since it was set to 0
 
-        Client(CorosyncNode node) {
+        Client(CorosyncNode node, Pace pace) {
             super(node.path("").getParent().getFileName().toString());
             this.node = node;
+            this.pace = pace;
         }
 
         @Override
@@ -412,7 +441,7 @@ class SwitchoverIT {
                     long now = System.nanoTime();
                     longestNanos = Math.max(longestNanos, now - lastNanos);
                     lastNanos = now;
-                    LockSupport.parkNanos(PAUSE_NANOS);
+                    pace.pause(PAUSE_NANOS);
                     hasMissedCluster |=
                             !Files.readString(node.path(".members")).contains("\"cluster\"");
                 } catch (IOException notAcknowledged) {
