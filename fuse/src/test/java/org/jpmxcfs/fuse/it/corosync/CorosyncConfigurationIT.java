@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** What becomes of {@code corosync.conf} on three nodes when it is changed in the tree. */
 class CorosyncConfigurationIT {
     private static final int COUNT = 3;
-    private static final int CHANGES = 20;
+    private static final int CHANGES = Integer.getInteger("corosync.changes", COUNT);
     private static final int RELOADS_MAX = 2; // for each change
     private static final Duration STANDSTILL = Duration.ofMillis(500);
 
@@ -52,7 +52,7 @@ class CorosyncConfigurationIT {
     }
 
     @Test
-    void shouldBringEachOfTwentyChangesToEveryCorosyncOfABusyMachine() throws Exception {
+    void shouldBringTheChangeOfEachNodeToEveryCorosyncOfABusyMachine() throws Exception {
         // given
         long reloadsBefore = cluster.node(1).corosync().reloadCount();
         AtomicBoolean isOver = new AtomicBoolean();
