@@ -12,6 +12,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterGrowthIT {
-    private static final int FILES = 4_000;
+    /** Together they need three parts of a snapshot. */
+    private static final int FILES = Integer.getInteger("cluster.files", 400);
+
+    private static final int FILE_BYTES = 1_500;
+
+    /** More than the history keeps, and than the parts of a snapshot that are sent at once. */
+    private static final int LARGE_FILES = 2;
+
     private static final int MEBIBYTE = 1 << 20;
     private static final String GUEST = "nodes/node2/qemu-server/100.conf";
 
@@ -67,9 +75,15 @@ class ClusterGrowthIT {
         first.start();
         Files.createDirectory(first.path("many"));
         for (int i = 0; i < FILES; i++) {
-            Files.writeString(first.path("many/" + i), "file " + i);
+            Files.writeString(first.path("many/" + i), text(i));
         }
         first.daemon().umount();
+    }
+
+    private static String text(int file) {
+        byte[] bytes = new byte[FILE_BYTES / 2];
+        new Random(file).nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
     }
 
     private void bringTheTreeToANodeThatJoins() throws IOException {
@@ -93,7 +107,7 @@ class ClusterGrowthIT {
         try (Stream<Path> files = Files.list(joiner.path("many"))) {
             assertEquals(FILES, files.count());
         }
-        assertEquals("file 3333", Files.readString(joiner.path("many/3333")));
+        assertEquals(text(333), Files.readString(joiner.path("many/333")));
         Until.holds("node2 takes changes", joiner::isQuorate);
         Until.holds("its guest came along", () -> Files.exists(first.path(GUEST)));
         assertEquals("memory: 512\n", Files.readString(first.path(GUEST)));
@@ -151,11 +165,12 @@ class ClusterGrowthIT {
         Until.holds("quorum of two", () -> present.stream().allMatch(Member::isQuorate));
         byte[] content = new byte[MEBIBYTE];
         new Random(1).nextBytes(content); // the journal stays as large when it is compressed
-        for (int i = 0; i < 6; i++) {
+        for (int i = 0; i < LARGE_FILES; i++) {
             Path large = present.get(0).path("large-" + i);
-            patiently(() -> Files.write(large, content));
+            patiently(() -> Files.createFile(large));
+            patiently(() -> Writes.replace(large, content));
         }
-        patiently(() -> Files.delete(present.get(0).path("many/3333")));
+        patiently(() -> Files.delete(present.get(0).path("many/333")));
         cluster.awaitEqual(present);
         for (Member member : present) {
             member.stop();
@@ -169,8 +184,8 @@ class ClusterGrowthIT {
 
         // then
         cluster.awaitEqual();
-        assertTrue(Files.notExists(away.path("many/3333")));
-        assertEquals(MEBIBYTE, Files.size(away.path("large-5")));
+        assertTrue(Files.notExists(away.path("many/333")));
+        assertEquals(MEBIBYTE, Files.size(away.path("large-" + (LARGE_FILES - 1))));
         cluster.awaitQuorate();
         patiently(() -> Files.writeString(away.path("from-returned"), "x"));
         cluster.awaitEqual();
@@ -223,12 +238,11 @@ class ClusterGrowthIT {
     private void takeTheRemovedNodeAgainWithAnIdThatNoneHasHad() throws Exception {
         // given
         Member host = cluster.others(removed).get(0);
-        removed.daemon().runOnData("cluster", "leave", "--to-local").requireSuccess();
+        removed.runOnData("cluster", "leave", "--to-local").requireSuccess();
 
         // when
         CommandRun joined =
-                removed.daemon()
-                        .runOnData(
+                removed.runOnData(
                                 "cluster",
                                 "join",
                                 host.invite(removed.name()),

@@ -92,13 +92,15 @@ class FiveNodesIT {
     }
 
     @Test
-    void shouldGoOnWhenTwoAreKilledAtOnce() throws Exception {
+    void shouldGoOnWhenTwoAreKilledAtOnceAndRenewStatusEntriesWhenTheyReturn() throws Exception {
         // given
         Member leader = cluster.awaitLeader();
         Member another =
                 cluster.others(leader).stream().filter(m -> m.number() > 1).findAny().get();
         List<Member> killed = List.of(leader, another);
         List<Member> left = cluster.members().stream().filter(m -> !killed.contains(m)).toList();
+        share("smart", left.get(0), another);
+        share("smart", another, left.get(0));
 
         // when
         leader.kill();
@@ -121,39 +123,42 @@ class FiveNodesIT {
             assertEquals(5, shown.at("/cluster/nodes").asInt());
             assertEquals(5, shown.get("nodelist").size());
         }
+
+        // when
         for (Member member : killed) {
             member.launch();
         }
+
+        // then
         killed.forEach(Member::awaitMounted);
         cluster.awaitQuorate();
         cluster.awaitEqual();
         Until.holds("all are online", () -> online(left.get(0)) == 5);
+        awaitTold("smart", left.get(0), another);
+        awaitForgotten("smart", another, left.get(0));
     }
 
-    @Test
-    void shouldTellStatusEntriesAgainToANodeThatRestartsAndForgetThoseOfOneThatDid()
-            throws Exception {
-        // given
-        Member one = cluster.member(1);
-        Member two = cluster.member(2);
-        try (QbClient here = connect(one)) {
-            done(here.ask(Messages.setStatus("smart", VALUE)));
+    /** Returns when another node has the status entry that one is given. */
+    private static void share(String key, Member from, Member to) throws Exception {
+        try (QbClient here = connect(from)) {
+            done(here.ask(Messages.setStatus(key, VALUE)));
         }
+        awaitTold(key, from, to);
+    }
 
-        // when
-        two.kill();
-        two.start();
+    private static void awaitTold(String key, Member from, Member to) throws Exception {
+        try (QbClient there = connect(to)) {
+            byte[] get = Messages.getStatus(from.name(), key);
+            Until.holds("it is told", () -> Arrays.equals(VALUE, there.ask(get).data()));
+        }
+    }
 
-        // then
-        try (QbClient there = connect(two)) {
-            byte[] get = Messages.getStatus("node1", "smart");
-            Until.holds("it is told again", () -> Arrays.equals(VALUE, there.ask(get).data()));
-            one.kill();
-            one.start();
+    private static void awaitForgotten(String key, Member from, Member at) throws Exception {
+        try (QbClient there = connect(at)) {
+            byte[] get = Messages.getStatus(from.name(), key);
             Until.holds("it is forgotten", () -> there.ask(get).error() == ENOENT);
         }
-        Until.holds("its version is forgotten", () -> version(two, "node1", "smart") == -1);
-        cluster.awaitQuorate();
+        Until.holds("its version is forgotten", () -> version(at, from.name(), key) == -1);
     }
 
     @Test

@@ -140,6 +140,14 @@ public final class Member implements AutoCloseable {
         return CommandRun.answered(() -> CommandRun.inside(all.toArray(String[]::new)));
     }
 
+    /** A command on its data directory, from its host but without a start of Java. */
+    CommandRun runOnData(String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.add("--data-dir=" + daemon.data());
+        return CommandRun.answered(
+                () -> host.inside(() -> CommandRun.inside(all.toArray(String[]::new))));
+    }
+
     /** Whether it takes changes. */
     boolean isQuorate() {
         return status().quorate();

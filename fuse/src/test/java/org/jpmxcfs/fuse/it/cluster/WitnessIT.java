@@ -39,9 +39,10 @@ class WitnessIT {
             Until.holds("it votes", () -> one.status().order().members().get(2).voter());
 
             stayOutOfSight(one);
-            for (Member lost : List.of(witness, two, one)) {
-                loseAndTakeBack(lost, lost == one ? two : one);
-            }
+            lose(witness, one);
+            takeBack(witness, one);
+            lose(one, two);
+            takeBack(one, two);
             answerWithoutAMount(witness);
             showTheTreeReadOnly(witness, two);
             keepWhatOnlyTheWitnessHas(one, two, witness);
@@ -62,7 +63,7 @@ class WitnessIT {
         assertTrue(one.command("invite", "node4", "--witness").err().contains("a witness already"));
     }
 
-    private static void loseAndTakeBack(Member lost, Member present) throws Exception {
+    private static void lose(Member lost, Member present) throws Exception {
         boolean wasLeader = lost.number() < 3 && lost.isLeader();
         lost.kill();
         long begin = System.nanoTime();
@@ -72,7 +73,6 @@ class WitnessIT {
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin),
                 lost.name(),
                 wasLeader ? ", the leader" : "");
-        takeBack(lost, present);
     }
 
     private static void takeBack(Member lost, Member present) throws Exception {
@@ -94,22 +94,20 @@ class WitnessIT {
         assertFalse(witness.daemon().isMounted());
         CommandRun status = witness.clusterStatus();
         assertTrue(status.out().contains("witness"), status::toString);
-        CommandRun history = witness.daemon().runOnData("history");
+        CommandRun history = witness.runOnData("history");
         assertTrue(history.out().contains("without-node1"), history::toString);
-        CommandRun shown = witness.daemon().runOnData("show", "without-node1", "--at=-1s");
+        CommandRun shown = witness.runOnData("show", "without-node1", "--at=-1s");
         assertEquals("x", shown.out(), shown::toString);
 
         Path copy = witness.daemon().beside("copy");
-        witness.daemon().runOnData("restore", "/", "--into=" + copy).requireSuccess();
+        witness.runOnData("restore", "/", "--into=" + copy).requireSuccess();
         assertEquals("x", Files.readString(copy.resolve("without-node1")));
         String mount = "--mount=" + witness.path("");
-        CommandRun refused =
-                witness.daemon().runOnData("restore", "without-node1", "--at=-1s", mount);
+        CommandRun refused = witness.runOnData("restore", "without-node1", "--at=-1s", mount);
         assertTrue(refused.err().contains("has no mount"), refused::toString);
         assertFalse(Files.exists(witness.path("without-node1")));
         Path archive = witness.daemon().beside("node3.tar");
-        witness.daemon()
-                .runOnData("node", "backup", "--unencrypted", "--node=node3", archive.toString())
+        witness.runOnData("node", "backup", "--unencrypted", "--node=node3", archive.toString())
                 .requireSuccess();
     }
 
@@ -154,7 +152,7 @@ class WitnessIT {
     private static void keepWhatOnlyTheWitnessHas(Member one, Member two, Member witness)
             throws Exception {
         // given
-        two.stop();
+        lose(two, one);
         patiently(() -> Files.writeString(one.path("while-two-was-off"), "newest"));
         one.kill();
 
