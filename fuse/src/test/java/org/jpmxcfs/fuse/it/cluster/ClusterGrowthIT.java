@@ -33,10 +33,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterGrowthIT {
-    /** Together they need three parts of a snapshot. */
+    /** Together they need three parts of a snapshot, which is compressed. */
     private static final int FILES = Integer.getInteger("cluster.files", 400);
 
-    private static final int FILE_BYTES = 1_500;
+    private static final int FILE_BYTES = 3_000;
 
     /** More than the history keeps, and than the parts of a snapshot that are sent at once. */
     private static final int LARGE_FILES = 2;
