@@ -3,8 +3,11 @@ package org.jpmxcfs.fuse.it.corosync;
 import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.it.CommandRun;
@@ -32,8 +35,11 @@ class CorosyncTrialIT {
                     "the cluster is cut",
                     () -> cluster.nodes().stream().noneMatch(node -> node.status().quorate()));
 
-            // then
+            // then all have time to copy the previous file before any Corosync reads its copy
+            Until.holds("it has quorum", () -> cluster.node(1).status().quorate());
+            Instant copiedBy = Instant.now().minusSeconds(2);
             String back = cluster.lan().config(4);
+            assertTrue(cluster.nodes().stream().anyMatch(node -> hasCopied(node, back, copiedBy)));
             for (CorosyncNode node : cluster.nodes()) {
                 awaitText(back, node.corosync().config());
             }
@@ -74,6 +80,16 @@ class CorosyncTrialIT {
             cluster.nodes().get(0).start();
             cluster.awaitEqual("after the trial");
             cluster.requireVerified();
+        }
+    }
+
+    private static boolean hasCopied(CorosyncNode node, String text, Instant by) {
+        Path copy = node.corosync().config();
+        try {
+            return Files.readString(copy).equals(text)
+                    && Files.getLastModifiedTime(copy).toInstant().isBefore(by);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
@@ -152,9 +153,15 @@ public final class CorosyncMember extends ClusterOrdering {
         if (!isConnecting) {
             return;
         }
+        long running = engine.cluster.version();
         new HostConfig(hostConfig).replace(corosyncConf);
+        // All members read their copies at a reload, and two reloads of different files can leave
+        // them without quorum for good. So all copy first, and then they take turns.
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_000 + engine.nodeId() % 8 * 500));
         try {
-            corosync.reloadConfiguration();
+            if (engine.cluster.version() == running) {
+                corosync.reloadConfiguration();
+            }
         } catch (CorosyncCallException e) {
             throw new IOException("Corosync has not read " + hostConfig + ": " + e.getMessage(), e);
         }
