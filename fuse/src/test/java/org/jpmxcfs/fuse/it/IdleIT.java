@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /** What a daemon does of which nobody wants anything. */
 class IdleIT {
-    /** Java's own threads make 12 of them: two compilers and a timer, each every five seconds. */
-    static final int WAKE_UPS_MAX = 15;
+    /** Java's own threads make 4 of them: a timer, every five seconds. */
+    static final int WAKE_UPS_MAX = 7;
 
     @AutoClose private Daemon daemon;
 

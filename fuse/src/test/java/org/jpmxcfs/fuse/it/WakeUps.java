@@ -43,7 +43,10 @@ public final class WakeUps {
         return counts.values().stream().mapToLong(n -> n).sum();
     }
 
-    /** For each process the counts of its threads; those that never woke up are left out. */
+    /**
+     * For each process the counts of the threads that woke up. Java's compilers are left out: they
+     * go on for minutes, as more and more code has been called often enough.
+     */
     private static Map<ProcessHandle, Map<String, Long>> inWindow(Set<ProcessHandle> processes)
             throws IOException {
         Map<ProcessHandle, Map<String, Long>> window = new HashMap<>();
@@ -58,6 +61,7 @@ public final class WakeUps {
             Map<String, Long> woken = counts(process);
             window.get(process).forEach((thread, count) -> woken.merge(thread, -count, Long::sum));
             woken.values().removeIf(count -> count <= 0);
+            woken.keySet().removeIf(thread -> thread.contains("Compiler"));
             window.put(process, woken);
         }
         return window;

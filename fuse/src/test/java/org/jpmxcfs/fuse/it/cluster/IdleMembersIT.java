@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** What members do while nobody uses them. */
 class IdleMembersIT {
     /** In 20 seconds: 240 for heartbeats, their answers and a timer, the others for Java. */
-    private static final int WAKE_UPS_MAX = 320;
+    private static final int WAKE_UPS_MAX = 310;
 
     @Test
     void shouldWakeUpForLittleMoreThanHeartbeats() throws IOException {
