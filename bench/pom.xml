@@ -99,8 +99,8 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
-          <!-- One measures, the others mostly wait. -->
-          <forkCount>3</forkCount>
+          <!-- Each waits for half of its time. -->
+          <forkCount>4</forkCount>
           <runOrder>alphabetical</runOrder>
           <!-- JMH starts JVMs with the class path of this one, which a manifest would hide. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>

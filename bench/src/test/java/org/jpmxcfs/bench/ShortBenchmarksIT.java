@@ -1,18 +1,11 @@
 package org.jpmxcfs.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.Locale;
 import org.jpmxcfs.bench.cluster.NodesBenchmark;
-import org.jpmxcfs.bench.mount.ScaleBenchmark;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.results.RunResult;
@@ -27,13 +20,11 @@ import picocli.CommandLine;
  * Runs benchmarks in a short form, so that a broken one is noticed at once; each prints its table.
  * The figures are too short to quote, and no limit hangs on them, but on ratios of costs that
  * should not grow with guests or nodes: bench/run takes the figures that count. README runs the
- * benchmark of a mount. {@link ShortWritesIT} has the one that mostly waits.
+ * benchmark of a mount. {@link ShortScaleIT} and {@link ShortWritesIT} run beside these.
  */
 class ShortBenchmarksIT {
     /** The launcher shows lines with this word among those of all tests. */
     static final String PREFIX = "BENCH ";
-
-    static final Path APP = Path.of("..", "fuse", "target", "jpmxcfs").toAbsolutePath().normalize();
 
     @Test
     void shouldMeasureEveryStageOfTheWritePath() throws RunnerException {
@@ -62,28 +53,6 @@ class ShortBenchmarksIT {
     }
 
     @Test
-    void shouldCostNoMoreAmongTenTimesAsManyGuests() throws IOException {
-        // given
-        boolean canMount = Files.isWritable(Path.of("/dev/fuse"));
-        assertFalse(System.getenv("CI") != null && !canMount, "/dev/fuse is needed here");
-        assumeTrue(canMount, "/dev/fuse is missing or not writable: run as root");
-        putLauncher();
-
-        // when
-        int status =
-                new CommandLine(new ScaleBenchmark())
-                        .execute(
-                                "--app=" + APP,
-                                "--growth-max=2.5",
-                                "--line-prefix=" + PREFIX,
-                                "1000",
-                                "10000");
-
-        // then
-        assertEquals(0, status);
-    }
-
-    @Test
     void shouldCostANodeNoMoreAmongFourTimesAsMany() {
         int status =
                 new CommandLine(new NodesBenchmark())
@@ -95,18 +64,6 @@ class ShortBenchmarksIT {
                                 "12");
 
         assertEquals(0, status);
-    }
-
-    /** Puts the launcher beside the built application, in one step, as others may start it. */
-    static void putLauncher() throws IOException {
-        Path bin = Files.createDirectories(APP.resolve("bin"));
-        Path fresh = Files.createTempFile(bin, "jpmxcfs", ".fresh");
-        Files.copy(
-                Path.of("..", "fuse", "bin", "jpmxcfs"),
-                fresh,
-                StandardCopyOption.REPLACE_EXISTING,
-                StandardCopyOption.COPY_ATTRIBUTES);
-        Files.move(fresh, bin.resolve("jpmxcfs"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static void print(RunResult result) {

@@ -4,29 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jpmxcfs.bench.mount.WritesBenchmark;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs {@code bench/run writes} in a short form. It mostly waits until a disk is quiet, so that it
- * runs beside the other benchmarks.
- */
+/** Runs {@code bench/run writes} in a short form. */
 class ShortWritesIT {
     @Test
     void shouldCountWhatReachesTheDisk() throws Exception {
         // given
-        boolean canMount = Files.isWritable(Path.of("/dev/fuse"));
-        assumeTrue(canMount, "/dev/fuse is missing or not writable: run as root");
+        ShortScaleIT.prepareMounting();
         assumeTrue(hasLoopDevice(), "this needs loop devices, which this container lacks");
-        ShortBenchmarksIT.putLauncher();
 
         // when
         int status =
                 WritesBenchmark.commandLine()
                         .execute(
-                                "--app=" + ShortBenchmarksIT.APP,
+                                "--app=" + ShortScaleIT.APP,
                                 "--disk=EXT4",
                                 "--sample=2",
                                 "--edits=5",

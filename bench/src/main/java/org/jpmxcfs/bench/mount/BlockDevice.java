@@ -20,7 +20,7 @@ public final class BlockDevice {
     /** XFS writes its metadata every 30 s. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(32);
 
-    private static final long QUIET_NANOS_MAX = TimeUnit.SECONDS.toNanos(50);
+    private static final long QUIET_SECONDS_MAX = 50;
 
     /** File systems that Proxmox nodes have their data on, with the pages that they have there. */
     public enum FileSystem {
@@ -78,12 +78,10 @@ public final class BlockDevice {
      * Returns before changed files would count as quiet again, and within {@code secondsMax}.
      */
     void awaitQuiet(long secondsMax) throws IOException {
-        long nanosMax = Math.min(QUIET_NANOS_MAX, TimeUnit.SECONDS.toNanos(secondsMax));
-        long startNanos = System.nanoTime();
-        long sinceNanos = startNanos;
+        long sinceNanos = System.nanoTime();
+        long end = sinceNanos + TimeUnit.SECONDS.toNanos(Math.min(QUIET_SECONDS_MAX, secondsMax));
         long before = bytesWritten();
-        while (System.nanoTime() - sinceNanos < QUIET_NANOS
-                && System.nanoTime() - startNanos < nanosMax) {
+        while (System.nanoTime() - sinceNanos < QUIET_NANOS && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(POLL_NANOS);
             long now = bytesWritten();
             if (now != before) {

@@ -9,7 +9,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Files of a mount that are replaced as Proxmox's tools do it: a new file beside the old one, then
@@ -57,7 +56,7 @@ public final class ReplacedFiles {
      * node its {@code lrm_status} every 5 s, and one the {@code manager_status} every 10 s, when it
      * also renews its lock.
      */
-    public int idleCluster(int seconds) throws IOException {
+    public int idleCluster(int seconds) throws IOException, InterruptedException {
         int before = count;
         long startNanos = System.nanoTime();
         for (int round = 0; round * ROUND_SECONDS < seconds; round++) {
@@ -77,7 +76,7 @@ public final class ReplacedFiles {
     }
 
     /** Replaces configurations of guests in turn, ten in a second. */
-    int edits(int times) throws IOException {
+    int edits(int times) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         for (int i = 0; i < times; i++) {
             replace(guest(i % GUESTS));
@@ -134,10 +133,8 @@ public final class ReplacedFiles {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static void awaitSecond(long startNanos, double second) {
+    private static void awaitSecond(long startNanos, double second) throws InterruptedException {
         long due = startNanos + (long) (second * TimeUnit.SECONDS.toNanos(1));
-        for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-            LockSupport.parkNanos(left);
-        }
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
     }
 }

@@ -40,7 +40,7 @@ public final class WitnessBenchmark implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         BlockDevice[] disk = new BlockDevice[1];
         try (Cluster cluster = Cluster.of(WitnessBenchmark.class, NODES, "")) {
             Member witness = cluster.addWitness("", stopped -> disk[0] = diskOf(stopped));
