@@ -249,13 +249,15 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
-          <!-- Six at a time: each mounts in a directory of its own, and mostly waits. -->
-          <forkCount>6</forkCount>
-          <!-- The same order everywhere, with most of the long ones early. -->
+          <!-- Eight at a time: each mounts in a directory of its own, and mostly waits. -->
+          <forkCount>8</forkCount>
+          <!-- The same order everywhere. -->
           <runOrder>alphabetical</runOrder>
           <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
+            <!-- Daemons live as briefly as tests. Those of booted systems have the options that users get. -->
+            <JPMXCFS_JAVA_OPTS>${test.jvm.short}</JPMXCFS_JAVA_OPTS>
             <!-- A busy machine may need it; only what hangs is ended. -->
             <JPMXCFS_MOUNT_TIMEOUT>600</JPMXCFS_MOUNT_TIMEOUT>
           </environmentVariables>

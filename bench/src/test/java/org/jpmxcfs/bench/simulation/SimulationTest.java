@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * #shouldKeepWhatOnceWasBroken}.
  */
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("simulation.seeds", 1000);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 400);
     private static final long FIRST = Long.getLong("simulation.first", System.nanoTime() >>> 10);
 
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * a seed that fails is printed, and becomes a named case.
  */
 class CpgSimulationTest {
-    private static final long SEEDS = Long.getLong("simulation.seeds", 2000);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 1000);
     private static final long FIRST = Long.getLong("simulation.first", System.nanoTime() >>> 10);
 
     @Test

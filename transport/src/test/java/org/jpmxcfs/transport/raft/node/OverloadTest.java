@@ -40,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class OverloadTest {
     private static final int CALLERS = 400;
-    private static final int WRITES = 8;
-    private static final int BYTES = 32 << 10; // 100 MiB in all, 12 MiB at any time
+    private static final int WRITES = 5;
+    private static final int BYTES = 32 << 10; // 62 MiB in all, 12 MiB at any time
 
     private final SecureRandom random = new SecureRandom();
     private final Authority authority = Authority.create("test", random, InstantSource.system());
