@@ -249,10 +249,10 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
-          <!-- Eight at a time: each mounts in a directory of its own, and mostly waits. -->
-          <forkCount>8</forkCount>
-          <!-- The same order everywhere. -->
-          <runOrder>alphabetical</runOrder>
+          <!-- Six at a time: each mounts in a directory of its own, and mostly waits. -->
+          <forkCount>6</forkCount>
+          <!-- The same order everywhere, which ends with tests that compute, not with those that wait. -->
+          <runOrder>reversealphabetical</runOrder>
           <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /** What a daemon does of which nobody wants anything. */
 class IdleIT {
-    /** Java's own threads make 4 of them: a timer, every five seconds. */
-    static final int WAKE_UPS_MAX = 7;
+    /** A timer of Java makes 4 of them; other threads of Java wake up once a minute. */
+    static final int WAKE_UPS_MAX = 10;
 
     @AutoClose private Daemon daemon;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Nodes of a cluster of the own engine are restored: one of them, and one after all were lost. */
-class ClusterRestoreIT extends RestoredCluster {
+class MemberRestoreIT extends RestoredCluster {
     /** Names a second network, in which no other node of the cluster exists. */
     private interface AllLost {}
 
