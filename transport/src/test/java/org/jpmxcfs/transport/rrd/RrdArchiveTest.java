@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -85,7 +87,7 @@ class RrdArchiveTest {
         // given
         NativeParts.requireProgram(RRDCACHED, "rrdcached");
         Process daemon = startRrdcached();
-        try (RrdArchive archive = archive(Clock.systemDefaultZone())) {
+        try (RrdArchive archive = archive(atMidday())) {
             String[] options = {"--daemon", "unix:" + directory.resolve("s")};
             sample(archive, now - 3);
             awaitLastUpdate(now - 3, options);
@@ -137,7 +139,7 @@ class RrdArchiveTest {
     @Test
     void shouldWriteNothingWhenKeyOrSampleIsUnknown() throws IOException {
         // when
-        try (RrdArchive archive = archive(Clock.systemDefaultZone())) {
+        try (RrdArchive archive = archive(atMidday())) {
             archive.sampled("pve2-node/../x", "1:2:3:4");
             archive.sampled("pve2-node/x", "1:2:bad:4");
         }
@@ -145,6 +147,11 @@ class RrdArchiveTest {
         try (Stream<Path> files = Files.list(directory)) {
             assertEquals(List.of(), files.toList());
         }
+    }
+
+    /** A file begins at local midnight, and the samples of the tests are some minutes old. */
+    private static Clock atMidday() {
+        return Clock.system(ZoneOffset.ofHours(12 - LocalTime.now(ZoneOffset.UTC).getHour()));
     }
 
     private RrdArchive archive(Clock clock) {
@@ -156,7 +163,7 @@ class RrdArchiveTest {
     }
 
     private void writeSamples(String... options) throws Exception {
-        try (RrdArchive archive = archive(Clock.systemDefaultZone())) {
+        try (RrdArchive archive = archive(atMidday())) {
             for (long time = now - 300; time <= now; time += 60) {
                 archive.sampled("pve2-node/n1", "1:x:" + time + ":0.5:2:3:4:5:6:7:8:9:10:11:12");
                 archive.sampled(
