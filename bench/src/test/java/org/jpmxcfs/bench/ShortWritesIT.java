@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import org.jpmxcfs.bench.mount.WritesBenchmark;
+import org.jpmxcfs.fuse.it.Daemon;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code bench/run writes} in a short form. */
@@ -19,7 +20,7 @@ class ShortWritesIT {
         int status =
                 WritesBenchmark.commandLine()
                         .execute(
-                                "--app=" + ShortScaleIT.APP,
+                                "--app=" + Daemon.BUILT,
                                 "--disk=EXT4",
                                 "--sample=2",
                                 "--edits=5",

@@ -21,7 +21,11 @@ import org.jpmxcfs.fuse.status.StatusJson;
  * leaves no mount and no process behind, whatever has happened.
  */
 public final class Daemon implements AutoCloseable {
-    private static final Path BUILT = Path.of("target/jpmxcfs").toAbsolutePath();
+    /** The directory of this module, also for the tests of another one. */
+    private static final Path MODULE = Path.of("../fuse").toAbsolutePath().normalize();
+
+    /** The built application. */
+    public static final Path BUILT = MODULE.resolve("target/jpmxcfs");
 
     /** Commands that the launcher takes part in, or that look for processes with open files. */
     private static final Set<String> OF_ITS_OWN =
@@ -94,7 +98,7 @@ public final class Daemon implements AutoCloseable {
     /** Puts the launcher beside the built application, and returns its path. */
     public static Path installLauncher() throws IOException {
         Path launcher = launcher();
-        Path source = Path.of("bin/jpmxcfs");
+        Path source = MODULE.resolve("bin/jpmxcfs");
         if (Files.exists(launcher) && Files.mismatch(source, launcher) < 0) {
             return launcher; // Linux runs no file that a process still has open for writing
         }

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.it.cluster.Writes;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.transport.ipc.RunningProcess;
 import org.junit.jupiter.api.AfterEach;
@@ -206,9 +206,7 @@ class MountIT {
         daemon = newDaemon();
         daemon.startInForeground("--flush-delay=1h");
         for (int i = 0; i < 20; i++) {
-            try (OutputStream file = Files.newOutputStream(daemon.mount("file-" + i))) {
-                file.write(new byte[MEBIBYTE]);
-            }
+            Writes.replace(Files.createFile(daemon.mount("file-" + i)), new byte[MEBIBYTE]);
         }
 
         // when

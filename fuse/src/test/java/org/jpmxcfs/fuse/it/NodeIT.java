@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.it.cluster.Writes;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,9 +89,7 @@ class NodeIT {
         byte[] content = new byte[MEBIBYTE];
         for (int i = 0; i < TREE_MEBIBYTES; i++) {
             content[0] = (byte) i;
-            try (OutputStream file = Files.newOutputStream(daemon.mount("file-" + i))) {
-                file.write(content); // in one call; Files.write would make 128
-            }
+            Writes.replace(Files.createFile(daemon.mount("file-" + i)), content);
         }
 
         // when

@@ -53,6 +53,13 @@ public final class Lan implements AutoCloseable {
             ip("-n", bridge, "link", "set", "p" + number, "master", SWITCH, "up");
         }
 
+        /** Runs a command of the program on a data directory, without a start of Java. */
+        public CommandRun runOnData(Path data, String... arguments) {
+            List<String> all = new ArrayList<>(List.of(arguments));
+            all.add("--data-dir=" + data);
+            return inside(() -> CommandRun.inside(all.toArray(String[]::new)));
+        }
+
         /**
          * Calls something on a thread that is in the host's network: Linux has it for each thread.
          */

@@ -142,10 +142,7 @@ public final class Member implements AutoCloseable {
 
     /** A command on its data directory, from its host but without a start of Java. */
     CommandRun runOnData(String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
-        all.add("--data-dir=" + daemon.data());
-        return CommandRun.answered(
-                () -> host.inside(() -> CommandRun.inside(all.toArray(String[]::new))));
+        return CommandRun.answered(() -> host.runOnData(daemon.data(), arguments));
     }
 
     /** Whether it takes changes. */

@@ -297,15 +297,9 @@ class SwitchoverIT {
         String mount = cluster.node(1).path("").toString();
         CommandRun invited = CommandRun.inside("cluster", "invite", name, kind, mount);
         String token = invited.requireSuccess().out().lines().findFirst().orElseThrow();
-        String[] command = {
-            "cluster",
-            "join",
-            token,
-            "--node=" + name,
-            "--address=" + host.address(),
-            "--data-dir=" + joined.data()
-        };
-        host.inside(() -> CommandRun.inside(command)).requireSuccess();
+        String address = "--address=" + host.address();
+        host.runOnData(joined.data(), "cluster", "join", token, "--node=" + name, address)
+                .requireSuccess();
         joined.setEnvironment("JPMXCFS_JAVA_OPTS", Cluster.SMALL);
         joined.launchInForeground("--no-ipc");
         return joined;
