@@ -256,7 +256,7 @@
           <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
-            <!-- Daemons live as briefly as tests. Those of booted systems have the options that users get. -->
+            <!-- Daemons are as short-lived as tests. This does not reach booted systems; SystemdIT has the default options. -->
             <JPMXCFS_JAVA_OPTS>${test.jvm.short}</JPMXCFS_JAVA_OPTS>
             <!-- A busy machine may need it; only what hangs is ended. -->
             <JPMXCFS_MOUNT_TIMEOUT>600</JPMXCFS_MOUNT_TIMEOUT>

@@ -36,7 +36,7 @@ final class BootedSystem implements AutoCloseable {
 
     /**
      * What the package changes in a system, with the archives of loaded classes of a single node
-     * and of the own engine. The few starts with Corosync do with the first. Like Proxmox's, the
+     * and of the own engine. The few starts with Corosync use the first one. Like Proxmox's, the
      * system starts Corosync only where that is configured.
      */
     private static final String INSTALL =
@@ -150,8 +150,8 @@ final class BootedSystem implements AutoCloseable {
     }
 
     /**
-     * Spares the package, when it is installed, making the archive of a single node: most starts
-     * are over before it would be there, and need twice the processor time without it.
+     * Provides the archive of a single node before the package is installed. The package would make
+     * it too late for most starts, which need twice the processor time without it.
      */
     private void putClassArchives() throws IOException {
         Path archives = INSTALLED.resolve(CLASS_ARCHIVES);

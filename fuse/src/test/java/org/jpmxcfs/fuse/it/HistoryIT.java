@@ -217,21 +217,21 @@ class HistoryIT {
         try {
             // At once, while it still comes up.
             Files.writeString(daemon.mount(config), "cores: 1\n");
-            Until.holds("the first change is told", () -> isTold(out, "create"));
+            Until.holds("the first change is printed", () -> isPrinted(out, "create"));
 
             // when
             Files.writeString(daemon.mount("not-asked-for"), "x");
             Files.delete(daemon.mount(config));
 
             // then
-            Until.holds("told", () -> isTold(out, "delete"));
+            Until.holds("the deletion is printed", () -> isPrinted(out, "delete"));
             assertFalse(Files.readString(out).contains("not-asked-for"));
         } finally {
             watch.destroyForcibly();
         }
     }
 
-    private boolean isTold(Path out, String kind) throws IOException {
+    private boolean isPrinted(Path out, String kind) throws IOException {
         return Files.readAllLines(out).stream()
                 .anyMatch(line -> line.contains(config) && line.contains("\"kind\":\"" + kind));
     }

@@ -27,8 +27,8 @@ class KilledMemberIT {
             "jpmxcfs cluster status --json | grep -o '\"leader\" *: *[^,]*'";
     private static final long ANSWER_SECONDS_MAX = 40; // with a start on a busy machine
 
-    /** Has started already when its input ends: the change comes before the node sees the loss. */
-    private static final String CHANGE_WHEN_TOLD =
+    /** Starts ahead of time, so that its change comes before the node notices the lost link. */
+    private static final String CHANGE_AT_END_OF_INPUT =
             "warn qq(ready\\n); <STDIN>; mkdir '/etc/pve/made' or die $!";
 
     @AutoClose private BootedNodes machines;
@@ -87,7 +87,7 @@ class KilledMemberIT {
         BootedSystem node = nodes.get(0);
         node.sh("echo kept >/etc/pve/kept");
         Path said = machines.beside("said");
-        Process client = node.start(said, "perl", "-e", CHANGE_WHEN_TOLD);
+        Process client = node.start(said, "perl", "-e", CHANGE_AT_END_OF_INPUT);
         Until.holds("the client is ready", () -> Files.size(said) > 0);
         machines.host(1).unplug();
         long began = System.nanoTime();

@@ -36,8 +36,8 @@ class MemberRestoreIT extends RestoredCluster {
         CommandRun waiting = restoring.get();
         assertTrue(waiting.out().contains("node1 waits for the other nodes"), waiting::toString);
         assertTrue(alone.run("touch", "/etc/pve/changed").status() != 0);
-        CommandRun anew = alone.restore(first, "--new-cluster=again");
-        assertTrue(anew.out().contains("node1 serves /etc/pve again"), anew::toString);
+        CommandRun restored = alone.restore(first, "--new-cluster=again");
+        assertTrue(restored.out().contains("node1 serves /etc/pve again"), restored::toString);
         for (int i = 1; i <= NODES; i++) {
             assertEquals("memory: " + i + "\n", alone.sh("cat " + guest(i)));
         }

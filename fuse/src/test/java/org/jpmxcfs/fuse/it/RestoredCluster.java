@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What the tests have in common in which machines of a cluster are destroyed, and restored from
- * their archives on new ones by one command. Systemd has booted them all.
+ * Base of the tests that destroy machines of a cluster, and restore them from their archives on new
+ * ones by one command. Systemd has booted them all.
  */
 @Timeout(3_600)
 abstract class RestoredCluster {

@@ -51,7 +51,7 @@ final class SegmentFile {
      */
     private static final int PAGE_BYTES = 4 << 10;
 
-    /** For space that is filled and synced at once anyway; that saves most of the calls. */
+    /** Never changed. Written whole where space is synced at once, which saves most calls. */
     static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10);
 
     /** Address space reserved for the syncs of each file, which is never touched. */

@@ -102,8 +102,8 @@ final class SqliteConnections {
 
     private static Connection open(Path file, SQLiteOpenMode mode, String query)
             throws SQLException {
-        // Retention rebuilds while a disk fills up, so the index of that log stays in memory (see
-        // WalSpaceCheck). SQLite does this for connections that may write, and locks others out.
+        // A rebuild often runs while the disk fills up, when a mapped index is unsafe (see
+        // WalSpaceCheck). With unix-excl, a connection that may write keeps it in memory.
         boolean isScratch = query.isEmpty() && file.toString().endsWith(Backups.SCRATCH);
         SQLiteConfig config = new SQLiteConfig();
         config.resetOpenMode(SQLiteOpenMode.READWRITE);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * What a cluster of three survives while programs write on all nodes: nothing that was acknowledged
- * is lost, nothing is applied twice, no call waits for long, and all that programs are told has one
+ * is lost, nothing is applied twice, no call waits for long, and the results of all calls fit one
  * order.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

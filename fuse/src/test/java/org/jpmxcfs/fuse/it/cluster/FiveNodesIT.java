@@ -82,7 +82,7 @@ class FiveNodesIT {
 
             // then
             byte[] get = Messages.getStatus("node1", "ceph");
-            Until.holds("it is told", () -> Arrays.equals(VALUE, there.ask(get).data()));
+            Until.holds("it has arrived", () -> Arrays.equals(VALUE, there.ask(get).data()));
             Until.holds("its version is shown", () -> version(other, "node1", "ceph") == 0);
             Until.holds("the line is there", () -> logged(other, "from node1") == 1);
             byte[] log = done(there.ask(Messages.readLog(50, "")));
@@ -134,7 +134,7 @@ class FiveNodesIT {
         cluster.awaitQuorate();
         cluster.awaitEqual();
         Until.holds("all are online", () -> online(left.get(0)) == 5);
-        awaitTold("smart", left.get(0), another);
+        awaitReceived("smart", left.get(0), another);
         awaitForgotten("smart", another, left.get(0));
     }
 
@@ -143,10 +143,10 @@ class FiveNodesIT {
         try (QbClient here = connect(from)) {
             done(here.ask(Messages.setStatus(key, VALUE)));
         }
-        awaitTold(key, from, to);
+        awaitReceived(key, from, to);
     }
 
-    private static void awaitTold(String key, Member from, Member to) throws Exception {
+    private static void awaitReceived(String key, Member from, Member to) throws Exception {
         try (QbClient there = connect(to)) {
             byte[] get = Messages.getStatus(from.name(), key);
             Until.holds("it is told", () -> Arrays.equals(VALUE, there.ask(get).data()));

@@ -26,7 +26,7 @@ final class ClientProcess {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.matches("-XX:(TieredStopAtLevel=.|\\+UseSerialGC)"))
-                .forEach(command::add); // they spare a short run the compiler
+                .forEach(command::add); // they make a short run cheaper
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add(CoherenceClients.class.getName());
         command.addAll(List.of(mount.toString(), place.resolve("board").toString()));

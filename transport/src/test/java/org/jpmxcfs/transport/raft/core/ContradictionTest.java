@@ -95,7 +95,7 @@ class ContradictionTest {
         assertEquals(6, standby.log().committedIndex());
     }
 
-    /** A leader that is told of as many entries as it has sends none before the next change. */
+    /** If a follower reports the leader's last index, it gets no entries before the next change. */
     @Test
     void shouldNoticeItByAHeartbeat() {
         Input heartbeat = new Input.Received(3, new Message.Heartbeat(4, 3, 3, 0));

@@ -155,8 +155,8 @@ public final class CorosyncMember extends ClusterOrdering {
         }
         long running = engine.cluster.version();
         new HostConfig(hostConfig).replace(corosyncConf);
-        // All members read their copies at a reload, and two reloads of different files can leave
-        // them without quorum for good. So all copy first, and then they take turns.
+        // Each reload makes all members read their copies. Two reloads while the copies differ can
+        // end the quorum permanently, so all get 2 s to copy, and then reload 500 ms apart.
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_000 + engine.nodeId() % 8 * 500));
         try {
             if (engine.cluster.version() == running) {
