@@ -13,8 +13,8 @@
   <description>Benchmarks, and the checks over all modules.</description>
 
   <properties>
-    <!-- With Java's second compiler the simulations take half the processor time. Benchmarks run with these options, too. -->
-    <test.jvm.short>-XX:+UseSerialGC</test.jvm.short>
+    <!-- With Java's second compiler: for benchmarks, and for long simulations, which take half the processor time with it. -->
+    <test.jvm.computing>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.size} -XX:+UseSerialGC</test.jvm.computing>
   </properties>
 
   <dependencies>
@@ -95,8 +95,33 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>computing</excludedGroups>
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>computing</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>computing</groups>
+              <argLine>${test.jvm.computing}</argLine>
+              <!-- Each uses all processors. -->
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <argLine>${test.jvm.computing}</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <!-- Each waits for half of its time. -->

@@ -34,9 +34,9 @@ class ShortBenchmarksIT {
                         .include("\\.bench\\.jmh\\.(Encode|Append|Apply|Flush|Submit)Benchmark\\.")
                         .mode(Mode.Throughput)
                         .warmupIterations(1)
-                        .warmupTime(TimeValue.milliseconds(500))
+                        .warmupTime(TimeValue.milliseconds(200))
                         .measurementIterations(1)
-                        .measurementTime(TimeValue.milliseconds(500))
+                        .measurementTime(TimeValue.milliseconds(200))
                         .forks(1)
                         .shouldFailOnError(true)
                         .build();

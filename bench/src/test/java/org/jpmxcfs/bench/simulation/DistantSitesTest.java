@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clusters in sites between which a message takes up to 80 ms need no settings for that. */
+@Tag("computing")
 class DistantSitesTest {
     private static final long SECONDS = 1_000_000_000L;
     private static final int SITES = 3;

@@ -3,6 +3,7 @@ package org.jpmxcfs.bench.simulation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.jpmxcfs.transport.seeds.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dsimulation.first=S} choose others; a seed that fails is printed, and becomes a case of {@link
  * #shouldKeepWhatOnceWasBroken}.
  */
+@Tag("computing")
 class SimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 400);
     private static final long FIRST = Long.getLong("simulation.first", System.nanoTime() >>> 10);

@@ -18,22 +18,23 @@ import java.util.List;
 import java.util.Random;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CmsTest {
     private static final char[] PASSPHRASE = "Käse und Brot".toCharArray();
 
-    private final byte[] content = new byte[300_000];
-    private final SecretKey key = new SecretKeySpec(new byte[32], "AES");
-    @TempDir Path directory;
-    private Path keyFile;
-    private byte[] message;
+    private static final byte[] CONTENT = new byte[300_000];
+    private static final SecretKey KEY = new SecretKeySpec(new byte[32], "AES");
 
-    @BeforeEach
-    void encryptToAllKinds() throws Exception {
-        new Random(1).nextBytes(content);
+    @TempDir static Path directory;
+    private static Path keyFile;
+    private static byte[] message;
+
+    @BeforeAll
+    static void encryptToAllKinds() throws Exception {
+        new Random(1).nextBytes(CONTENT);
         keyFile = directory.resolve("key.pem");
         Path certificate = directory.resolve("certificate.pem");
         run(
@@ -42,7 +43,7 @@ class CmsTest {
         CmsWriter writer = new CmsWriter(new SecureRandom());
         writer.addCertificate(Pem.certificate("test", Files.readString(certificate)));
         writer.addPassphrase(PASSPHRASE);
-        writer.addKey(key);
+        writer.addKey(KEY);
         message = encrypt(writer);
     }
 
@@ -51,9 +52,9 @@ class CmsTest {
         for (CmsReader reader :
                 List.of(
                         CmsReader.withPassphrase(PASSPHRASE),
-                        CmsReader.withKey(key),
+                        CmsReader.withKey(KEY),
                         CmsReader.withPrivateKey(Pem.rsaKey("test", Files.readString(keyFile))))) {
-            assertArrayEquals(content, decrypt(reader, message));
+            assertArrayEquals(CONTENT, decrypt(reader, message));
         }
     }
 
@@ -66,12 +67,12 @@ class CmsTest {
         run(
                 "openssl cms -decrypt -inform DER -in %s -inkey %s -out %s"
                         .formatted(file, keyFile, opened));
-        assertArrayEquals(content, Files.readAllBytes(opened));
+        assertArrayEquals(CONTENT, Files.readAllBytes(opened));
 
         run(
                 "openssl cms -decrypt -inform DER -in %s -pwri_password '%s' -out %s"
                         .formatted(file, new String(PASSPHRASE), opened));
-        assertArrayEquals(content, Files.readAllBytes(opened));
+        assertArrayEquals(CONTENT, Files.readAllBytes(opened));
     }
 
     @Test
@@ -87,7 +88,7 @@ class CmsTest {
 
     @Test
     void shouldNoticeAnyChange() {
-        CmsReader reader = CmsReader.withKey(key);
+        CmsReader reader = CmsReader.withKey(KEY);
         for (int at :
                 new int[] {message.length / 3, message.length - 10_000, message.length - 12}) {
             byte[] changed = message.clone();
@@ -98,17 +99,17 @@ class CmsTest {
 
     @Test
     void shouldNoticeThatTheEndIsMissing() {
-        CmsReader reader = CmsReader.withKey(key);
+        CmsReader reader = CmsReader.withKey(KEY);
         for (int missing : new int[] {1, 20, 40, 100_000, message.length - 10, message.length}) {
             byte[] cut = Arrays.copyOf(message, message.length - missing);
             assertThrows(IOException.class, () -> decrypt(reader, cut), missing + " bytes");
         }
     }
 
-    private byte[] encrypt(CmsWriter writer) throws IOException {
+    private static byte[] encrypt(CmsWriter writer) throws IOException {
         ByteArrayOutputStream target = new ByteArrayOutputStream();
         OutputStream out = writer.open(target);
-        out.write(content);
+        out.write(CONTENT);
         out.close();
         out.close(); // as nested streams do
         return target.toByteArray();
