@@ -73,9 +73,9 @@ class DamageTest {
 
     @Test
     void shouldFindAPageOfZeros() throws IOException {
-        // given
-        long middle = Files.size(file()) / 2 / Schema.PAGE_BYTES * Schema.PAGE_BYTES;
-        overwrite(middle, new byte[4 * Schema.PAGE_BYTES]);
+        // given one with rows: in a page with only the rest of a content SQLite checks nothing
+        long page = find("file77") / Schema.PAGE_BYTES;
+        overwrite(page * Schema.PAGE_BYTES, new byte[Schema.PAGE_BYTES]);
 
         // when, then
         assertEquals(DatabaseOrigin.Kind.UNREADABLE, DatabaseOrigin.of(file()).kind());
