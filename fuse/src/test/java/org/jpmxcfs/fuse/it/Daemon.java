@@ -278,10 +278,14 @@ public final class Daemon implements AutoCloseable {
         CommandRun.inside(withData("journal", "verify")).requireSuccess();
     }
 
+    public boolean runsInForeground() {
+        return foreground != null && foreground.isAlive();
+    }
+
     /** The process of the daemon. */
     public ProcessHandle process() throws IOException {
         long pid =
-                foreground != null && foreground.isAlive()
+                runsInForeground()
                         ? foreground.pid() // the launcher became the daemon
                         : status().daemon().processId();
         return ProcessHandle.of(pid).orElseThrow();

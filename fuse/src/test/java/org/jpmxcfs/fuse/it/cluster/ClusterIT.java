@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Snapshot;
 import org.jpmxcfs.fuse.it.Until;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +50,15 @@ class ClusterIT {
     void prepare() throws IOException {
         cluster = Cluster.of(ClusterIT.class, 3);
         stranger = cluster.spareHost();
+    }
+
+    @AfterEach
+    void startWhatAFailedTestHasStopped() throws IOException {
+        for (Member member : cluster.members()) {
+            if (!member.isRunning()) {
+                member.start();
+            }
+        }
     }
 
     @Test

@@ -80,6 +80,10 @@ public final class Member implements AutoCloseable {
         daemon.awaitMounted();
     }
 
+    boolean isRunning() {
+        return daemon.runsInForeground();
+    }
+
     /** {@code kill -9}. */
     void kill() throws IOException {
         daemon.kill();
