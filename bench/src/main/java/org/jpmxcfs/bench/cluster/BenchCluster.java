@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,14 +17,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.cluster.ordering.TreeState;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.MaterializerConfig;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
@@ -47,8 +46,6 @@ import org.jpmxcfs.transport.raft.node.RollbackDetector;
 /** Founding members in one process, linked by TLS over the loopback interface. */
 final class BenchCluster implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
-    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int DAYS = 2;
 
     private final List<BenchNode> nodes = new ArrayList<>();
@@ -118,13 +115,9 @@ final class BenchCluster implements AutoCloseable {
         return status.role() == Role.LEADER && status.quorate();
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + WAIT_NANOS_MAX;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end >= 0) {
-                throw new IllegalStateException("not within a minute: " + what);
-            }
-            LockSupport.parkNanos(LOOK_NANOS);
+    private static void await(String what, Polling.Event<RuntimeException> event) {
+        if (!Polling.await(Duration.ofMinutes(1), event)) {
+            throw new IllegalStateException("not within a minute: " + what);
         }
     }
 

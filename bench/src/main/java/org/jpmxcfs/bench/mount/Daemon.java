@@ -3,26 +3,26 @@ package org.jpmxcfs.bench.mount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.log.util.Polling;
 
 /** A daemon under measurement, with its mount. */
 record Daemon(Process process, Path mountPoint) implements AutoCloseable {
-    private static final long START_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration START_WITHIN = Duration.ofMinutes(1);
     private static final long STOP_SECONDS_MAX = 20;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Waits until the mount answers; the daemon writes its messages to {@code log}. */
     void awaitMount(Path log) throws IOException {
-        long deadline = System.nanoTime() + START_NANOS_MAX;
-        String mounted = " " + mountPoint + " fuse";
-        while (!Files.readString(Path.of("/proc/self/mounts")).contains(mounted)) {
-            if (!process.isAlive() || System.nanoTime() > deadline) {
-                close();
-                throw new IOException(mountPoint + ": not mounted:\n" + Files.readString(log));
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+        Polling.await(START_WITHIN, () -> isMounted() || !process.isAlive());
+        if (!isMounted()) {
+            close();
+            throw new IOException(mountPoint + ": not mounted:\n" + Files.readString(log));
         }
+    }
+
+    private boolean isMounted() throws IOException {
+        return Files.readString(Path.of("/proc/self/mounts")).contains(" " + mountPoint + " fuse");
     }
 
     String residentMebibytes() throws IOException {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -10,6 +11,7 @@ import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -24,6 +26,8 @@ import org.jpmxcfs.transport.raft.node.MarkFile;
  * drops old entries meanwhile. One thread.
  */
 public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements AutoCloseable {
+    private static final Duration RECORDED_WITHIN = Duration.ofSeconds(1);
+
     /** Opens the history up to the present. */
     public static OpenPast of(DataDirectory data) throws IOException {
         return of(data, journal -> finalEntries(journal, data));
@@ -61,7 +65,8 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
     /**
      * The entries of a journal that are final. The journal of a cluster member may end with entries
      * that no majority has confirmed; they may still be replaced, so they are not part of the
-     * history. A member records ten times a second how far the final ones reach.
+     * history. A member records ten times a second how far the final ones reach. This waits for
+     * that, so that a change which the mount has answered is in the history.
      */
     public static EntrySource finalEntries(ReadOnlyJournal journal, DataDirectory data)
             throws IOException {
@@ -71,6 +76,8 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
         // Before the first record, all entries that the node brought into the cluster or received
         // from it are final.
         long brought = MarkFile.open(data.mark()).mark().index();
+        long last = journal.lastIndex();
+        Polling.await(RECORDED_WITHIN, () -> last <= Math.max(brought, journal.committedIndex()));
         return journal.snapshot(Math.max(brought, journal.committedIndex()));
     }
 

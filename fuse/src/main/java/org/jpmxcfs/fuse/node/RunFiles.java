@@ -3,9 +3,9 @@ package org.jpmxcfs.fuse.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.jpmxcfs.log.util.Polling;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 final class RunFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RunFiles.class);
 
-    private static final long STOP_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Duration STOP_WITHIN = Duration.ofSeconds(30);
 
     private final boolean isOfSystem;
     private final Path pidFile;
@@ -38,12 +37,9 @@ final class RunFiles {
      * @param isAtWork whether a daemon has the data directory
      */
     void awaitPredecessor(BooleanSupplier isAtWork) {
-        long deadline = System.nanoTime() + STOP_NANOS_MAX;
-        while (isOfSystem
-                && Files.exists(restartFlag)
-                && isAtWork.getAsBoolean()
-                && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+        if (isOfSystem) {
+            Polling.await(
+                    STOP_WITHIN, () -> !Files.exists(restartFlag) || !isAtWork.getAsBoolean());
         }
     }
 

@@ -17,16 +17,19 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +95,31 @@ class HistoryCommandTest {
         assertEquals(4, member.out().lines().count(), member::out);
         assertTrue(member.out().contains("  9  "), member::out);
         assertEquals(6, alone.out().lines().count(), alone::out);
+    }
+
+    @Test
+    void shouldShowAChangeThatAMemberRecordsAsFinalAMomentLater() throws Exception {
+        // given
+        Files.createDirectory(dir.resolve("cluster"));
+        MarkFile.join(dir.resolve("cluster/mark.json"));
+        JournalConfig config = JournalConfig.of(dir.resolve("journal"), "boot");
+        try (ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system())) {
+            journal.saveCommitted(9);
+            FutureTask<CommandRun> history = new FutureTask<>(() -> run("history", ON_A));
+            Thread command = new Thread(history);
+            command.start();
+            Until.holds(
+                    "the command waits or has ended",
+                    () ->
+                            history.isDone()
+                                    || LockSupport.getBlocker(command) instanceof Polling.Event);
+
+            // when
+            journal.saveCommitted(journal.lastIndex());
+
+            // then
+            assertEquals(6, history.get().out().lines().count(), history.get()::out);
+        }
     }
 
     @Test

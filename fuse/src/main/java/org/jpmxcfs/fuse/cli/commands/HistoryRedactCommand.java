@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.history.audit.Redactions;
 import org.jpmxcfs.fuse.mount.author.Processes;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Polling;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -96,7 +97,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
             try (ProgressLine progress = ProgressLine.on(err, "rewriting the journal")) {
                 long startNanos = System.nanoTime();
                 isDone =
-                        await(
+                        Polling.await(
                                 DONE_WITHIN,
                                 () -> {
                                     progress.advance(

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.author.Processes;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.ipc.RunningProcess;
 import picocli.CommandLine.Command;
@@ -72,7 +73,7 @@ public final class UmountCommand extends PrintingCommand {
     // meanwhile, a further attempt would unmount a volume below it.
     private void unmount(Path path) throws IOException {
         AtomicReference<Errno> trouble = new AtomicReference<>();
-        await(
+        Polling.await(
                 LEAVE_WITHIN,
                 () -> {
                     boolean hasEnded = trouble.get() != null && isOfAnotherKind(path);
@@ -106,11 +107,11 @@ public final class UmountCommand extends PrintingCommand {
     // daemon would serve it until they end, so it gets a signal. A large tree on a slow disk takes
     // time to store, so this waits.
     private static void awaitEnd(Path path, ProcessHandle daemon) throws IOException {
-        if (await(STOP_BY_ITSELF_WITHIN, () -> !RunningProcess.isThere(daemon.pid()))) {
+        if (Polling.await(STOP_BY_ITSELF_WITHIN, () -> !RunningProcess.isThere(daemon.pid()))) {
             return;
         }
         daemon.destroy();
-        if (await(STOP_WITHIN, () -> !RunningProcess.isThere(daemon.pid()))) {
+        if (Polling.await(STOP_WITHIN, () -> !RunningProcess.isThere(daemon.pid()))) {
             return;
         }
         throw new UserException(

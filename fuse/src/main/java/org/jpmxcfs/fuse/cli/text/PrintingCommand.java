@@ -2,13 +2,11 @@ package org.jpmxcfs.fuse.cli.text;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -17,8 +15,6 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 public abstract class PrintingCommand implements Callable<Integer> {
-    private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(20).toNanos();
-
     /** For results. */
     protected PrintWriter out;
 
@@ -39,24 +35,6 @@ public abstract class PrintingCommand implements Callable<Integer> {
     }
 
     protected abstract void run() throws IOException;
-
-    /** Something that another process brings about. */
-    @FunctionalInterface
-    public interface Event {
-        boolean hasHappened() throws IOException;
-    }
-
-    /** Looks for an event fifty times a second. Returns false if it has not happened in time. */
-    public static boolean await(Duration within, Event event) throws IOException {
-        long end = System.nanoTime() + within.toNanos();
-        while (!event.hasHappened()) {
-            if (System.nanoTime() - end > 0) {
-                return false;
-            }
-            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
-        }
-        return true;
-    }
 
     /**
      * Runs another program to its end. Returns its exit status, or -1 if this one is interrupted.

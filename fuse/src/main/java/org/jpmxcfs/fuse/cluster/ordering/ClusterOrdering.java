@@ -1,19 +1,18 @@
 package org.jpmxcfs.fuse.cluster.ordering;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Member;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 
 /** The order of a member of a cluster. A subclass connects one engine. */
 public abstract class ClusterOrdering implements Ordering {
-    private static final long QUORUM_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
-    private static final long CONNECTING_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final Duration QUORUM_WITHIN = Duration.ofSeconds(3);
+    private static final Duration LONGER_IF_CONNECTING = Duration.ofSeconds(17);
 
     private final String nodeName;
     private volatile StatusEntries entries; // null before begin()
@@ -51,15 +50,9 @@ public abstract class ClusterOrdering implements Ordering {
 
     @Override
     public final void awaitQuorum() {
-        long began = System.nanoTime();
-        while (!isReady() && isWorthWaiting(System.nanoTime() - began)) {
-            LockSupport.parkNanos(LOOK_NANOS);
+        if (!Polling.await(QUORUM_WITHIN, this::isReady)) {
+            Polling.await(LONGER_IF_CONNECTING, () -> isReady() || !isConnecting());
         }
-    }
-
-    private boolean isWorthWaiting(long waitedNanos) {
-        return waitedNanos < QUORUM_NANOS_MAX
-                || (waitedNanos < CONNECTING_NANOS_MAX && isConnecting());
     }
 
     @Override

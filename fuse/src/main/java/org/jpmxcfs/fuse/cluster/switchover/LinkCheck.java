@@ -2,14 +2,14 @@ package org.jpmxcfs.fuse.cluster.switchover;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.netty.LinkSettings;
 import org.jpmxcfs.transport.netty.LoopThread;
 import org.jpmxcfs.transport.netty.NettyLinks;
@@ -23,8 +23,7 @@ import org.jpmxcfs.transport.raft.wire.Message;
  * nodes reach each other, and later whether the others have changed without this one.
  */
 final class LinkCheck implements AutoCloseable {
-    private static final long REACHED_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Duration REACHED_WITHIN = Duration.ofSeconds(30);
 
     private final List<Member> others;
     private final LoopThread loop = new LoopThread("links-check");
@@ -69,16 +68,10 @@ final class LinkCheck implements AutoCloseable {
      * @param isAsked whether the answer is still wanted
      */
     String trouble(BooleanSupplier isAsked) {
-        long deadline = System.nanoTime() + REACHED_NANOS_MAX;
-        String missing = missing();
-        while (!missing.isEmpty()
-                && !haveOthersCommitted
-                && isAsked.getAsBoolean()
-                && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(LOOK_NANOS);
-            missing = missing();
-        }
-        return missing;
+        Polling.await(
+                REACHED_WITHIN,
+                () -> missing().isEmpty() || haveOthersCommitted || !isAsked.getAsBoolean());
+        return missing();
     }
 
     /** Whether a majority of the others has changed the engine. */

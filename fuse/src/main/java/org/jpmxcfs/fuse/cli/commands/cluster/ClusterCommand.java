@@ -42,6 +42,7 @@ import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.pki.Certificates;
@@ -277,7 +278,7 @@ public final class ClusterCommand extends CommandGroup {
         boolean hasFiles =
                 file.read().member(node).filter(one -> one.kind() == Kind.NODE).isPresent();
         file.remove(node);
-        if (!PrintingCommand.await(GONE_WITHIN, () -> !LiveMount.at(mount).knowsMember(node))) {
+        if (!Polling.await(GONE_WITHIN, () -> !LiveMount.at(mount).knowsMember(node))) {
             throw new UserException(
                     "corosync.conf does not name %s any more, but it still is a member after %d s; look at 'jpmxcfs cluster status'"
                             .formatted(node, GONE_WITHIN.toSeconds()));
@@ -386,8 +387,7 @@ public final class ClusterCommand extends CommandGroup {
                     mount.point() + ": the daemon does not connect to these addresses; see its log",
                     refused);
         }
-        if (!PrintingCommand.await(
-                QUORATE_WITHIN, () -> LiveMount.at(mount.point()).status().quorate())) {
+        if (!Polling.await(QUORATE_WITHIN, () -> LiveMount.at(mount.point()).status().quorate())) {
             throw new UserException(
                     "no majority of the nodes is reached there within %d s, and nothing has changed: 'jpmxcfs cluster status' shows which are offline, and why"
                             .formatted(QUORATE_WITHIN.toSeconds()));

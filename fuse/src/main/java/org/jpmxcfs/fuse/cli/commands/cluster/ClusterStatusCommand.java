@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,9 +101,9 @@ public final class ClusterStatusCommand extends PrintingCommand {
                             .formatted(mount.point()),
                     refused);
         }
-        Event answers =
+        Polling.Event<IOException> answers =
                 () -> LiveMount.at(mount.point()).status().order().isVerifiedAfter(previous);
-        if (!await(VERIFIED_WITHIN, answers)) {
+        if (!Polling.await(VERIFIED_WITHIN, answers)) {
             throw new UserException(
                     "%s: not every member that is online has answered within %d s; see 'jpmxcfs cluster status' and try again"
                             .formatted(mount.point(), VERIFIED_WITHIN.toSeconds()));

@@ -30,6 +30,7 @@ import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -103,7 +104,7 @@ final class SwitchEngineCommand extends PrintingCommand {
                     new MembershipFile(mount.files()).remove(other);
                     err.println(other + " is taken out first, as Corosync has no such members");
                 }
-                await(
+                Polling.await(
                         GONE_WITHIN,
                         () -> membersWithoutMount(LiveMount.at(mount.point())).isEmpty());
                 plan = decide(mount, interruption, false);
@@ -231,7 +232,7 @@ final class SwitchEngineCommand extends PrintingCommand {
 
     private void awaitChange(Path point) throws IOException {
         boolean isDone =
-                await(
+                Polling.await(
                         CHANGED_WITHIN,
                         () -> {
                             NodeStatus now = LiveMount.at(point).status();

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.files.MountedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.machine.systemd.HostName;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -125,7 +126,7 @@ final class NodeRenameCommand extends PrintingCommand {
     /** Waits until the cluster knows the new name; {@code otherwise} is the reason and a remedy. */
     private void awaitName(DataDirectory data, String otherwise) throws IOException {
         Path mountPoint = DataDirLock.mountPoint(data).orElseThrow();
-        if (!await(LOADED_WITHIN, () -> LiveMount.at(mountPoint).knowsMember(to))) {
+        if (!Polling.await(LOADED_WITHIN, () -> LiveMount.at(mountPoint).knowsMember(to))) {
             throw new UserException(
                     "corosync.conf has the name %s, but after %d s %s"
                             .formatted(to, LOADED_WITHIN.toSeconds(), otherwise));

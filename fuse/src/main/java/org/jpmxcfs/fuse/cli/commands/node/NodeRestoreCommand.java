@@ -33,6 +33,7 @@ import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import picocli.CommandLine;
@@ -252,7 +253,7 @@ final class NodeRestoreCommand extends PrintingCommand {
     /** Waits a while until the node accepts changes, and says how it is. */
     private static String outcome(RestorePlan plan, Systemctl systemctl) throws IOException {
         Manifest manifest = plan.manifest();
-        if (await(READY_WITHIN, NodeRestoreCommand::acceptsChanges)) {
+        if (Polling.await(READY_WITHIN, NodeRestoreCommand::acceptsChanges)) {
             return "%s serves %s again"
                     .formatted(manifest.node(), NodeConfig.Mount.POINT_OF_SYSTEM);
         }

@@ -36,6 +36,10 @@ import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
  * exchange of status values.
  */
 public final class CorosyncMember extends ClusterOrdering {
+    private static final long COPYING_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int TURN_COUNT = 8;
+
     private final Materializer materializer;
     private final boolean isConnecting;
     private final GroupState state;
@@ -156,8 +160,8 @@ public final class CorosyncMember extends ClusterOrdering {
         long running = engine.cluster.version();
         new HostConfig(hostConfig).replace(corosyncConf);
         // Each reload makes all members read their copies. Two reloads while the copies differ can
-        // end the quorum permanently, so all get 2 s to copy, and then reload 500 ms apart.
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_000 + engine.nodeId() % 8 * 500));
+        // end the quorum permanently, so all get time to copy, and then reload in turns.
+        LockSupport.parkNanos(COPYING_NANOS + engine.nodeId() % TURN_COUNT * TURN_NANOS);
         try {
             if (engine.cluster.version() == running) {
                 corosync.reloadConfiguration();
