@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -234,6 +235,26 @@ class KernelCacheIT {
         served.awaitTold();
         assertEquals(before, served.served().device.noticeCount());
         assertEquals("3", client("cat dir/file"));
+    }
+
+    @Test
+    void shouldRepeatANoticeAboutANodeUntilTheKernelFindsOrForgetsIt() {
+        // given a node whose answer has not reached the kernel
+        KernelMount mounted = served.served();
+        KnownNode node = new KnownNode(999, 999, Location.of(999), 0, 0);
+        node.lookedUp(0);
+        long manyNotices = mounted.device.noticeCount() + 50;
+
+        // when
+        mounted.notifier.invalidate(node);
+
+        // then
+        Until.holds(
+                "it is repeated or given up",
+                () -> mounted.device.noticeCount() > manyNotices || served.isTold());
+        assertFalse(served.isTold());
+        node.forget(1);
+        served.awaitTold();
     }
 
     @Test
