@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node. It consists of its storage, the order of its changes, and services, of which the
- * mount is one; they start in this order. A start that fails leaves nothing behind.
+ * A running node. It consists of its storage, the engine for its changes, and services, of which
+ * the mount is one; they start in this order. A start that fails leaves nothing behind.
  */
 public final class Node extends NodePart implements Mounted {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -28,7 +28,7 @@ public final class Node extends NodePart implements Mounted {
     private final List<String> notices = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private Optional<NodeMount> mount = Optional.empty();
-    private NodeOrder order;
+    private NodeEngine engine;
 
     private final Function<NodeView, List<VirtualFile>> answers;
 
@@ -70,8 +70,8 @@ public final class Node extends NodePart implements Mounted {
         NodeStorage storage = started(new NodeStorage(config, lock, this::note));
         storage.open();
         mount.ifPresent(at -> at.follow(storage.tree().listeners()));
-        order = started(new NodeOrder(config, storage, this::note));
-        if (order.isSingle()) {
+        engine = started(new NodeEngine(config, storage, this::note));
+        if (engine.isSingle()) {
             OtherNodes others = new OtherNodes(storage.tree(), Names.ofText(config.nodeName()));
             others.lines().forEach(this::note);
             others.formerName()
@@ -83,16 +83,16 @@ public final class Node extends NodePart implements Mounted {
                                                             Names.toText(former),
                                                             config.nodeName())));
         }
-        storage.prepareUpkeep(order, this::evicted);
-        order.begin();
+        storage.prepareUpkeep(engine, this::evicted);
+        engine.begin();
         started(storage.watch().start());
-        order.announce();
+        engine.announce();
         started(
                         new NodeServices(
                                 config,
                                 startMillis,
                                 storage,
-                                order,
+                                engine,
                                 processes,
                                 answers,
                                 this::note))
@@ -100,8 +100,8 @@ public final class Node extends NodePart implements Mounted {
         // Work that reads the journal must not delay clients: it begins after the mount and ends
         // before it.
         started(storage.retention()).start();
-        storage.beginAudit(order);
-        order.follow();
+        storage.beginAudit(engine);
+        engine.follow();
     }
 
     private void note(String paragraph) {
@@ -128,7 +128,7 @@ public final class Node extends NodePart implements Mounted {
      * quorum.
      */
     public Optional<String> readOnlyReason() {
-        return order.readOnlyReason();
+        return engine.readOnlyReason();
     }
 
     @Override

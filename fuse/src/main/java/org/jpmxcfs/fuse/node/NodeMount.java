@@ -116,18 +116,18 @@ final class NodeMount implements AutoCloseable {
      * Mounts, or takes over the mount of the last process, and returns what ends it. The mount
      * answers then.
      */
-    AutoCloseable mount(TreeOperations operations, NodeOrder order, TreeListeners tree)
+    AutoCloseable mount(TreeOperations operations, NodeEngine engine, TreeListeners tree)
             throws IOException {
         Path point = settings.point();
         KernelMounting kernel =
                 new KernelMounting(
                         operations,
-                        order.sequencer(),
+                        engine.sequencer(),
                         gid,
-                        order.isSingle() ? ChangeScope.OWN : ChangeScope.SHARED,
+                        engine.isSingle() ? ChangeScope.OWN : ChangeScope.SHARED,
                         tree,
-                        handover.notes().filter(any -> order.remembersChanges()),
-                        missed.filter(any -> !order.isSingle()));
+                        handover.notes().filter(any -> engine.remembersChanges()),
+                        missed.filter(any -> !engine.isSingle()));
         Mounting mounting = new Mounting(settings, kernel);
         Optional<Mount> taken = handover.receive(mounting);
         missed.ifPresent(MissedChanges::end);
@@ -139,7 +139,7 @@ final class NodeMount implements AutoCloseable {
         if (mount instanceof KernelMount served) {
             handover.protect(served);
         }
-        order.beforeNextEngine(handover::discard);
+        engine.beforeNextEngine(handover::discard);
         LOG.info(
                 "{}: {}, binding {}",
                 point,

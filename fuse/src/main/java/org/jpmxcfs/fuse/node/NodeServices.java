@@ -52,7 +52,7 @@ final class NodeServices extends NodePart {
     private final long startMillis;
     private final NodeConfig config;
     private final NodeStorage storage;
-    private final NodeOrder order;
+    private final NodeEngine engine;
     private final Processes processes;
     private final Function<NodeView, List<VirtualFile>> answers;
     private final FindingsFile findings;
@@ -72,7 +72,7 @@ final class NodeServices extends NodePart {
             NodeConfig config,
             long startMillis,
             NodeStorage storage,
-            NodeOrder order,
+            NodeEngine engine,
             Processes processes,
             Function<NodeView, List<VirtualFile>> answers,
             Consumer<String> notices)
@@ -80,17 +80,17 @@ final class NodeServices extends NodePart {
         this.config = config;
         this.startMillis = startMillis;
         this.storage = storage;
-        this.order = order;
+        this.engine = engine;
         this.processes = processes;
         this.answers = answers;
         findings = new FindingsFile(storage::tree);
         trials =
                 new TrialWatch(
-                        order,
-                        order.patientFiles(),
+                        engine,
+                        engine.patientFiles(),
                         () -> OpenPast.upTo(config.data(), storage.tree().appliedIndex()));
         NodeConfig.Services wanted = config.services();
-        baseline = wanted.baseline().map(path -> new BaselineMonitor(path, order.files()));
+        baseline = wanted.baseline().map(path -> new BaselineMonitor(path, engine.files()));
         reporter =
                 wanted.syslog().isEmpty()
                         ? Optional.empty()
@@ -129,7 +129,7 @@ final class NodeServices extends NodePart {
         storage.tree().listeners().add(trials);
         trials.start();
         if (metrics.isPresent()) {
-            order.metrics().orElseThrow().addStatus(this::status);
+            engine.metrics().orElseThrow().addStatus(this::status);
             started(metrics.get()).start();
         }
         page.map(Page::server).ifPresent(server -> started(server).start());
@@ -145,9 +145,9 @@ final class NodeServices extends NodePart {
     /** Serves the tree to Proxmox's tools, which wait for the mount before they connect. */
     private void serveFiles(NodeMount mount) throws IOException {
         VirtualFiles files = computedFiles();
-        ToolsServer server = started(new ToolsServer(order.entries()));
+        ToolsServer server = started(new ToolsServer(engine.entries()));
         tools = Optional.of(server);
-        IpcView view = new IpcView(storage::tree, order::newestLogLines, files);
+        IpcView view = new IpcView(storage::tree, engine::newestLogLines, files);
         config.services()
                 .ipcService()
                 .ifPresent(
@@ -157,19 +157,19 @@ final class NodeServices extends NodePart {
                                         new IpcService(
                                                 Names.ofText(config.nodeName()),
                                                 view,
-                                                order.entries(),
-                                                order.outbox(),
+                                                engine.entries(),
+                                                engine.outbox(),
                                                 processes)));
         TreeOperations operations =
                 new TreeOperations(
                         storage::tree,
-                        order.sequencer(),
+                        engine.sequencer(),
                         processes,
                         files,
                         config.nodeName(),
                         mount.gid(),
                         config.mount().get().chmod());
-        started(mount.mount(operations, order, storage.tree().listeners()));
+        started(mount.mount(operations, engine, storage.tree().listeners()));
     }
 
     private HiddenFiles.Source hiddenFiles() {
@@ -197,19 +197,19 @@ final class NodeServices extends NodePart {
                         List.of(
                                 new VersionFile(
                                         startMillis / 1000,
-                                        () -> order.membership().version(),
+                                        () -> engine.membership().version(),
                                         storage::tree,
-                                        order.entries(),
+                                        engine.entries(),
                                         ObservedFiles.unknown()),
-                                new MembersFile(order::membership),
+                                new MembersFile(engine::membership),
                                 new GuestsFile(() -> storage.tree().guests()),
-                                new ClusterLogFile(order::newestLogLines),
-                                new RrdFile(() -> Names.toBytes(order.entries().samplesText())),
+                                new ClusterLogFile(engine::newestLogLines),
+                                new RrdFile(() -> Names.toBytes(engine.entries().samplesText())),
                                 new DebugFile(),
                                 findings,
                                 new StatusFile(this::status, this::command)));
         page.ifPresent(files::add);
-        files.addAll(answers.apply(new NodeView(this::status, order.files(), findings::content)));
+        files.addAll(answers.apply(new NodeView(this::status, engine.files(), findings::content)));
         return new VirtualFiles(files);
     }
 
@@ -220,7 +220,7 @@ final class NodeServices extends NodePart {
             return mountReadOnly(words[1], Path.of(words[2]));
         }
         if (!word.equals("flush")) {
-            return order.ordering().command(word);
+            return engine.ordering().command(word);
         }
         try {
             storage.materializer().flush();
@@ -259,17 +259,17 @@ final class NodeServices extends NodePart {
     }
 
     private Runnable serveMetrics(InetSocketAddress address) throws IOException {
-        return MetricsServer.start(address, order.metrics().get(), this::status)::close;
+        return MetricsServer.start(address, engine.metrics().get(), this::status)::close;
     }
 
     private ApiContext apiContext() {
-        NodeMetrics measured = order.metrics().orElseThrow();
+        NodeMetrics measured = engine.metrics().orElseThrow();
         return new ApiContext(
                 config.nodeName(),
                 config.data(),
                 storage::tree,
-                order.files(),
-                order::newestLogLines,
+                engine.files(),
+                engine::newestLogLines,
                 this::status,
                 findings::content,
                 measured::changeTimes);
@@ -288,8 +288,8 @@ final class NodeServices extends NodePart {
                         startMillis / 1000,
                         config.storage().durability().name().toLowerCase(Locale.ROOT)),
                 null,
-                order.isQuorate(),
-                order.ordering().sequencer().trouble().orElse(""),
+                engine.isQuorate(),
+                engine.ordering().sequencer().trouble().orElse(""),
                 storage.treeStatus(),
                 storage.journalStatus(runMillis),
                 storage.databaseStatus(runMillis),
@@ -299,7 +299,7 @@ final class NodeServices extends NodePart {
                 reporter.map(ChangeReporter::status).orElse(null),
                 page.map(served -> served.server().status()).orElse(null),
                 metrics.map(RetriedServer::status).orElse(null),
-                order.ordering().status());
+                engine.ordering().status());
     }
 
     private NodeStatus.Trial trialStatus() {

@@ -188,21 +188,21 @@ final class NodeStorage extends NodePart {
     // --- work in the background -----------------------------------------------------------------
 
     /**
-     * Prepares the work that needs the order and ends before it.
+     * Prepares the work that needs the engine and ends before it.
      *
      * @param evicted runs when another process has taken the data directory
      */
-    void prepareUpkeep(NodeOrder order, Runnable evicted) throws IOException {
+    void prepareUpkeep(NodeEngine engine, Runnable evicted) throws IOException {
         DataDirectoryWatch.Owner owner =
                 new DataDirectoryWatch.Owner() {
                     @Override
                     public void restoreMembership() throws IOException {
-                        order.restoreMembership();
+                        engine.restoreMembership();
                     }
 
                     @Override
                     public void restored() {
-                        order.ordering().stateRestored();
+                        engine.ordering().stateRestored();
                     }
 
                     @Override
@@ -221,7 +221,7 @@ final class NodeStorage extends NodePart {
                         config.data(),
                         Clock.systemUTC(),
                         System::nanoTime,
-                        index -> order.ordering().keptFrom(index));
+                        index -> engine.ordering().keptFrom(index));
     }
 
     /** Writes files again that are deleted while the node runs. */

@@ -21,7 +21,6 @@ import org.jpmxcfs.fuse.cluster.ordering.raft.ClusterMember;
 import org.jpmxcfs.fuse.cluster.switchover.EngineConversion;
 import org.jpmxcfs.fuse.cluster.switchover.SwitchoverAgent;
 import org.jpmxcfs.fuse.cluster.switchover.SwitchoverFiles;
-import org.jpmxcfs.fuse.cluster.switchover.SwitchoverRequest;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.StartDecision.Mode;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
@@ -56,9 +55,9 @@ import org.slf4j.LoggerFactory;
  * What gives the changes of a node their order: the engine in use, and its replacement while the
  * node runs. Also what a node sends to the others: status entries and lines of the cluster log.
  */
-final class NodeOrder extends NodePart
+final class NodeEngine extends NodePart
         implements SwitchoverAgent.Host, TrialWatch.Cluster, AuditTrail.Node {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeOrder.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeEngine.class);
     private static final int PRIORITY_WARNING = 4;
     private static final int PRIORITY_INFO = 6;
     private static final long LOG_WAIT_MILLIS_MAX = 1_000;
@@ -77,8 +76,9 @@ final class NodeOrder extends NodePart
     private volatile Ordering ordering;
     private volatile Runnable beforeNextEngine = () -> {};
 
-    /** An order that takes no changes before {@link #begin}. */
-    NodeOrder(NodeConfig config, NodeStorage storage, Consumer<String> notices) throws IOException {
+    /** It takes no changes before {@link #begin}. */
+    NodeEngine(NodeConfig config, NodeStorage storage, Consumer<String> notices)
+            throws IOException {
         this.config = config;
         this.storage = storage;
         mode = storage.mode();
@@ -379,8 +379,7 @@ final class NodeOrder extends NodePart
                         storage.journal(),
                         storage.materializer());
         try {
-            SwitchoverRequest decision = new SwitchoverFiles(files).decision().orElseThrow();
-            conversion.carryOut(decision, null);
+            conversion.carryOut(new SwitchoverFiles(files).decision().orElseThrow(), null);
         } catch (UserException | JacksonException e) {
             notices.accept(
                     "the change of the engine waits, and so do all changes: " + e.getMessage());
