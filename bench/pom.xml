@@ -125,7 +125,7 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <!-- Each waits for half of its time. -->
-          <forkCount>4</forkCount>
+          <forkCount>5</forkCount>
           <runOrder>alphabetical</runOrder>
           <!-- JMH starts JVMs with the class path of this one, which a manifest would hide. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>

@@ -1,11 +1,9 @@
 package org.jpmxcfs.bench;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collection;
 import java.util.Locale;
-import org.jpmxcfs.bench.cluster.NodesBenchmark;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.results.RunResult;
@@ -14,13 +12,13 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
-import picocli.CommandLine;
 
 /**
  * Runs benchmarks in a short form, so that a broken one is noticed at once; each prints its table.
  * The figures are too short to quote, and no limit hangs on them, but on ratios of costs that
  * should not grow with guests or nodes: bench/run takes the figures that count. README runs the
- * benchmark of a mount. {@link ShortScaleIT} and {@link ShortWritesIT} run beside these.
+ * benchmark of a mount. {@link ShortNodesIT}, {@link ShortScaleIT} and {@link ShortWritesIT} run
+ * beside these.
  */
 class ShortBenchmarksIT {
     /** The launcher shows lines with this word among those of all tests. */
@@ -50,20 +48,6 @@ class ShortBenchmarksIT {
             assertTrue(result.getPrimaryResult().getScore() > 0, result::toString);
             print(result);
         }
-    }
-
-    @Test
-    void shouldCostANodeNoMoreAmongFourTimesAsMany() {
-        int status =
-                new CommandLine(new NodesBenchmark())
-                        .execute(
-                                "--seconds=2",
-                                "--growth-max=2.5",
-                                "--line-prefix=" + PREFIX,
-                                "3",
-                                "12");
-
-        assertEquals(0, status);
     }
 
     private static void print(RunResult result) {
