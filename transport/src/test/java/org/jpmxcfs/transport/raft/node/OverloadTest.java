@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -45,7 +46,7 @@ class OverloadTest {
 
     private final SecureRandom random = new SecureRandom();
     private final Authority authority = Authority.create("test", random, InstantSource.system());
-    private final List<LoopThread> loops = new ArrayList<>();
+    private final List<LoopThread> loops = new CopyOnWriteArrayList<>(); // the clock reads it
     private final List<NettyLinks> links = new ArrayList<>();
     private final List<ClusterSequencer> nodes = new ArrayList<>();
     private final ConcurrentLinkedQueue<String> changes = new ConcurrentLinkedQueue<>();
