@@ -109,8 +109,9 @@ class EditedDatabaseIT {
         // given
         put("later.cfg", "x");
 
-        // when
-        Files.copy(older, database, StandardCopyOption.REPLACE_EXISTING);
+        // when in one step: between two it would be found removed
+        Path copy = Files.copy(older, daemon.beside("copy.db"));
+        Files.move(copy, database, StandardCopyOption.ATOMIC_MOVE);
         Until.holds("noticed", () -> !mended().isEmpty());
         put("last.cfg", "y");
 
