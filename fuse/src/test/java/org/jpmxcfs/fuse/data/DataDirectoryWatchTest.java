@@ -52,7 +52,7 @@ class DataDirectoryWatchTest {
             node.write("pending", 10);
 
             // when
-            run(command);
+            runUnwatched(command, watch);
             watch.task.attempt();
             node.write("after", 10);
 
@@ -82,7 +82,7 @@ class DataDirectoryWatchTest {
             node.journal.sync(node.lastIndex());
 
             // when
-            run("rm -r data/*");
+            runUnwatched("rm -r data/*", watch);
             node.write("after", 1);
             node.journal.sync(node.lastIndex());
             node.write("later", 1); // waits until the files are there
@@ -106,8 +106,10 @@ class DataDirectoryWatchTest {
             node.write("f", 10);
             digest = node.digest();
             // when
-            run("find data -mindepth 1 -delete");
-            assertEquals("", watch.restored());
+            synchronized (watch) { // a late sync may wake it
+                run("find data -mindepth 1 -delete");
+                assertEquals("", watch.restored());
+            }
         }
         // then
         assertServes(digest, data.path());
@@ -158,6 +160,14 @@ class DataDirectoryWatchTest {
                 };
         return new DataDirectoryWatch(
                 data, lock, node.journal, node.materializer, InstantSource.system(), owner);
+    }
+
+    /** Holds the watch back: {@code rm} fails at a directory whose files come back meanwhile. */
+    private void runUnwatched(String command, DataDirectoryWatch watch)
+            throws IOException, InterruptedException {
+        synchronized (watch) {
+            run(command);
+        }
     }
 
     private void run(String command) throws IOException, InterruptedException {

@@ -135,6 +135,14 @@ public final class Daemon implements AutoCloseable {
         return Path.of(data.toString(), names);
     }
 
+    /** {@code rm -r} in its data directory, or of it for "". Files may come back meanwhile. */
+    public void deleteData(String pattern) {
+        CommandRun removal = CommandRun.of("sh", "-c", "LC_ALL=C rm -r " + data(pattern));
+        assertTrue(
+                removal.err().lines().allMatch(line -> line.endsWith("Directory not empty")),
+                removal::toString);
+    }
+
     /** A path beside mount point and data directory. */
     public Path beside(String name) {
         return root.resolve(name);

@@ -28,7 +28,7 @@ class DeletedFilesIT {
     @Test
     void shouldServeTheWholeTreeAfterAnyEnd() throws Exception {
         // when
-        shell("rm -r " + daemon.data() + "/*");
+        daemon.deleteData("*");
         put("after.cfg", "y");
         Until.holds("noticed", () -> mended().contains("no change is lost"));
         put("later.cfg", "z");
@@ -40,7 +40,7 @@ class DeletedFilesIT {
         assertEquals("xyz", get("before.cfg") + get("after.cfg") + get("later.cfg"));
 
         // when
-        shell("rm -r " + daemon.data());
+        daemon.deleteData("");
         daemon.umount();
 
         // then

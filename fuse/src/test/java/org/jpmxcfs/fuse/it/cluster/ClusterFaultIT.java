@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.linearizability.HistoryFile;
 import org.junit.jupiter.api.AfterEach;
@@ -120,8 +119,7 @@ class ClusterFaultIT {
 
     private Member deleteFilesOfAMember() throws Exception {
         Member member = cluster.others(cluster.awaitLeader()).get(0);
-        String removal = "rm -r " + member.daemon().data() + "/*";
-        load.meet(() -> CommandRun.of("sh", "-c", removal).requireSuccess());
+        load.meet(() -> member.daemon().deleteData("*"));
         load.awaitProgress(cluster.members());
         Until.holds(
                 "its files are back",

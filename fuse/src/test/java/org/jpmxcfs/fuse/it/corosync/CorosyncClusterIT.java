@@ -121,7 +121,7 @@ class CorosyncClusterIT {
         patiently(() -> Files.writeString(node.path("kept"), "before"));
 
         // when
-        CommandRun.of("sh", "-c", "rm -r " + node.daemon().data() + "/*").requireSuccess();
+        node.daemon().deleteData("*");
         patiently(() -> Files.writeString(node.path("kept"), "after"));
 
         // then
