@@ -68,10 +68,14 @@ final class LinkCheck implements AutoCloseable {
      * @param isAsked whether the answer is still wanted
      */
     String trouble(BooleanSupplier isAsked) {
+        String[] found = {""}; // a link may break again before another look
         Polling.await(
                 REACHED_WITHIN,
-                () -> missing().isEmpty() || haveOthersCommitted || !isAsked.getAsBoolean());
-        return missing();
+                () -> {
+                    found[0] = missing();
+                    return found[0].isEmpty() || haveOthersCommitted || !isAsked.getAsBoolean();
+                });
+        return found[0];
     }
 
     /** Whether a majority of the others has changed the engine. */
