@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.util.Polling;
 
 /** A daemon under measurement, with its mount. */
@@ -14,15 +15,11 @@ record Daemon(Process process, Path mountPoint) implements AutoCloseable {
 
     /** Waits until the mount answers; the daemon writes its messages to {@code log}. */
     void awaitMount(Path log) throws IOException {
-        Polling.await(START_WITHIN, () -> isMounted() || !process.isAlive());
-        if (!isMounted()) {
+        Polling.await(START_WITHIN, () -> MountPoints.isMounted(mountPoint) || !process.isAlive());
+        if (!MountPoints.isMounted(mountPoint)) {
             close();
             throw new IOException(mountPoint + ": not mounted:\n" + Files.readString(log));
         }
-    }
-
-    private boolean isMounted() throws IOException {
-        return Files.readString(Path.of("/proc/self/mounts")).contains(" " + mountPoint + " fuse");
     }
 
     String residentMebibytes() throws IOException {
