@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
@@ -71,6 +72,13 @@ class HistoryCommandTest {
         }
     }
 
+    private ChronicleJournal openAsMember() throws IOException {
+        Files.createDirectory(dir.resolve("cluster"));
+        MarkFile.join(dir.resolve("cluster/mark.json"));
+        JournalConfig config = JournalConfig.of(dir.resolve("journal"), "boot");
+        return ChronicleJournal.open(config, InstantSource.system());
+    }
+
     private static Entry entry(long index, Mutation mutation) {
         Author by = index == 8 ? EDITOR : Author.UNKNOWN;
         return new Entry(index, 0, 0, 0, START_MILLIS + index * 60_000, by, mutation);
@@ -79,10 +87,7 @@ class HistoryCommandTest {
     @Test
     void shouldLeaveOutWhatAMembersClusterMayStillTakeBack() throws Exception {
         // given
-        Files.createDirectory(dir.resolve("cluster"));
-        MarkFile.join(dir.resolve("cluster/mark.json"));
-        JournalConfig config = JournalConfig.of(dir.resolve("journal"), "boot");
-        try (ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system())) {
+        try (ChronicleJournal journal = openAsMember()) {
             journal.saveCommitted(9);
         }
 
@@ -100,10 +105,7 @@ class HistoryCommandTest {
     @Test
     void shouldShowAChangeThatAMemberRecordsAsFinalAMomentLater() throws Exception {
         // given
-        Files.createDirectory(dir.resolve("cluster"));
-        MarkFile.join(dir.resolve("cluster/mark.json"));
-        JournalConfig config = JournalConfig.of(dir.resolve("journal"), "boot");
-        try (ChronicleJournal journal = ChronicleJournal.open(config, InstantSource.system())) {
+        try (ChronicleJournal journal = openAsMember()) {
             journal.saveCommitted(9);
             FutureTask<CommandRun> history = new FutureTask<>(() -> run("history", ON_A));
             Thread command = new Thread(history);
