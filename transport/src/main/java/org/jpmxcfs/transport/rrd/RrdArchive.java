@@ -5,17 +5,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import jnr.ffi.annotations.In;
 import jnr.ffi.types.time_t;
 import jnr.ffi.types.u_int64_t;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.libc.Native;
 import org.slf4j.Logger;
@@ -31,6 +34,8 @@ public final class RrdArchive implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 16 << 10;
     private static final long CLOSE_MILLIS = 3_000;
     private static final long LOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration READER_TIME_MAX = Duration.ofSeconds(5);
+    private static final String LOCKED = "could not lock RRD";
     private static final String DIRECTORY_MODE = "rwxr-x---";
 
     /** The functions of librrd that write files, see librrd(3). 0 is success. */
@@ -128,16 +133,15 @@ public final class RrdArchive implements AutoCloseable {
         if (daemon.ask(command).filter(answer -> !answer.startsWith("-")).isEmpty()
                 && !Files.exists(file)
                 && hasLibrary()) {
-            check(
-                    library.rrd_create_r(
-                            file.toString(), step, midnight, definition.length, definition));
+            String name = file.toString();
+            call(() -> library.rrd_create_r(name, step, midnight, definition.length, definition));
         }
     }
 
     private void update(Path file, String values) throws IOException {
         Optional<String> answer = daemon.ask("UPDATE " + file + " " + values);
         if (answer.isEmpty() && hasLibrary()) {
-            check(library.rrd_update_r(file.toString(), null, 1, new String[] {values}));
+            call(() -> library.rrd_update_r(file.toString(), null, 1, new String[] {values}));
         } else if (answer.isPresent() && answer.get().startsWith("-")) {
             throw new IOException(answer.get()); // it must not overtake the samples held there
         }
@@ -157,11 +161,16 @@ public final class RrdArchive implements AutoCloseable {
         return library != null;
     }
 
-    private void check(int result) throws IOException {
-        if (result != 0) {
-            String reason = library.rrd_get_error();
-            library.rrd_clear_error();
-            throw new IOException(reason);
+    /** librrd fails at once while a program reads the file for a graph, so it is called again. */
+    private void call(IntSupplier function) throws IOException {
+        Polling.await(
+                READER_TIME_MAX,
+                () -> {
+                    library.rrd_clear_error();
+                    return function.getAsInt() == 0 || !library.rrd_get_error().contains(LOCKED);
+                });
+        if (!library.rrd_get_error().isEmpty()) {
+            throw new IOException(library.rrd_get_error());
         }
     }
 

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -19,6 +21,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.NativeParts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +120,32 @@ class RrdArchiveTest {
         assertReadable();
     }
 
+    @Test
+    void shouldKeepSampleThatComesWhileTheFileIsRead() throws Exception {
+        // given: a reader with librrd's lock, fcntl(F_SETLK), until soon after its input ends
+        String script =
+                """
+                open(my $file, '<', $ARGV[0]) or die;
+                fcntl($file, 7, my $lock = pack('s x30', 0)) or die;
+                syswrite(STDOUT, "held\\n");
+                <STDIN>;
+                select(undef, undef, undef, 0.2);
+                """;
+        try (RrdArchive archive = archive(atMidday())) {
+            sample(archive, now - 1);
+            awaitLastUpdate(now - 1);
+            Process reader =
+                    new ProcessBuilder("perl", "-e", script, directory.resolve(STORAGE).toString())
+                            .start();
+            assertEquals("held", reader.inputReader().readLine());
+            // when
+            sample(archive, now);
+            reader.getOutputStream().close();
+            // then
+            awaitLastUpdate(now);
+        }
+    }
+
     /** 2026-03-29 is 23 hours long in Berlin, so midnight is not the clock's time rounded down. */
     @Test
     void shouldBeginFileAtLocalMidnight() throws Exception {
@@ -204,10 +233,7 @@ class RrdArchiveTest {
     }
 
     private void awaitLastUpdate(long time, String... options) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (lastUpdate(STORAGE, options) != time && System.nanoTime() - deadline < 0) {
-            Thread.onSpinWait();
-        }
+        Polling.await(Duration.ofMinutes(1), () -> lastUpdate(STORAGE, options) == time);
         assertEquals(time, lastUpdate(STORAGE, options));
     }
 
@@ -226,6 +252,9 @@ class RrdArchiveTest {
         builder.command().addAll(List.of(more));
         Process process = builder.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes());
+        if (output.contains("could not lock RRD")) {
+            return rrdtool(command, file, more); // it does not wait for a writer
+        }
         assertEquals(0, process.waitFor(), output);
         return output;
     }
@@ -248,10 +277,16 @@ class RrdArchiveTest {
                         directory.resolve("pid").toString());
         builder.command().addAll(1, List.of(socketOptions)); // they hold for later sockets
         Process daemon = builder.inheritIO().start();
-        while (daemon.isAlive() && !Files.exists(socket)) {
-            Thread.onSpinWait();
-        }
+        assertTrue(Polling.await(Duration.ofMinutes(1), () -> isListening(socket)));
         return daemon;
+    }
+
+    private static boolean isListening(Path socket) {
+        try (SocketChannel connection = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return connection.isConnected();
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 
     /** It writes what it holds back before it ends. */
