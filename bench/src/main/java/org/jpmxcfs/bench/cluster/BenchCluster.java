@@ -115,7 +115,7 @@ final class BenchCluster implements AutoCloseable {
         return status.role() == Role.LEADER && status.quorate();
     }
 
-    private static void await(String what, Polling.Event<RuntimeException> event) {
+    private static void await(String what, Polling.Look<Boolean, RuntimeException> event) {
         if (!Polling.await(Duration.ofMinutes(1), event)) {
             throw new IllegalStateException("not within a minute: " + what);
         }

@@ -114,7 +114,7 @@ class HistoryCommandTest {
                     "the command waits or has ended",
                     () ->
                             history.isDone()
-                                    || LockSupport.getBlocker(command) instanceof Polling.Event);
+                                    || LockSupport.getBlocker(command) instanceof Polling.Look);
 
             // when
             journal.saveCommitted(journal.lastIndex());

@@ -2,6 +2,7 @@ package org.jpmxcfs.log.util;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /** Waits for what another process or thread brings about without a signal. */
 public final class Polling {
@@ -11,20 +12,27 @@ public final class Polling {
     private Polling() {}
 
     @FunctionalInterface
-    public interface Event<E extends Exception> {
-        boolean hasHappened() throws E;
+    public interface Look<T, E extends Exception> {
+        T take() throws E;
     }
 
-    /** Whether it happens in time. A pause is a 20th of the time so far: long waits cost little. */
-    public static <E extends Exception> boolean await(Duration within, Event<E> event) throws E {
+    /** Whether it becomes true in time. */
+    public static <E extends Exception> boolean await(Duration within, Look<Boolean, E> look)
+            throws E {
+        return until(within, look, Boolean::booleanValue);
+    }
+
+    /** What ends the wait, or was seen last. A pause is a 20th of the time so far. */
+    public static <T, E extends Exception> T until(
+            Duration within, Look<T, E> look, Predicate<T> endsWait) throws E {
         long startNanos = System.nanoTime();
-        while (!event.hasHappened()) {
+        while (true) {
+            T seen = look.take();
             long waited = System.nanoTime() - startNanos;
-            if (waited > within.toNanos()) {
-                return false;
+            if (endsWait.test(seen) || waited > within.toNanos()) {
+                return seen;
             }
-            LockSupport.parkNanos(event, Math.min(PAUSE_NANOS_MIN + waited / 20, PAUSE_NANOS_MAX));
+            LockSupport.parkNanos(look, Math.min(PAUSE_NANOS_MIN + waited / 20, PAUSE_NANOS_MAX));
         }
-        return true;
     }
 }

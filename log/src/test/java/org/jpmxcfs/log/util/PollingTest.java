@@ -18,6 +18,13 @@ class PollingTest {
     }
 
     @Test
+    void shouldReturnWhatEndedTheWaitOrWasSeenLast() {
+        assertEquals(3, Polling.until(Duration.ofMinutes(10), looks::incrementAndGet, n -> n > 2));
+        int last = Polling.until(Duration.ofMillis(10), looks::incrementAndGet, n -> false);
+        assertEquals(looks.get(), last);
+    }
+
+    @Test
     void shouldLookOnceWithoutTime() {
         assertTrue(Polling.await(Duration.ZERO, () -> true));
     }

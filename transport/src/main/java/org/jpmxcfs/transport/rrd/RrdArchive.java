@@ -34,7 +34,7 @@ public final class RrdArchive implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 16 << 10;
     private static final long CLOSE_MILLIS = 3_000;
     private static final long LOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final Duration READER_TIME_MAX = Duration.ofSeconds(5);
+    private static final Duration READ_WITHIN = Duration.ofSeconds(5);
     private static final String LOCKED = "could not lock RRD";
     private static final String DIRECTORY_MODE = "rwxr-x---";
 
@@ -163,15 +163,15 @@ public final class RrdArchive implements AutoCloseable {
 
     /** librrd fails at once while a program reads the file for a graph, so it is called again. */
     private void call(IntSupplier function) throws IOException {
-        Polling.await(
-                READER_TIME_MAX,
-                () -> {
-                    library.rrd_clear_error();
-                    return function.getAsInt() == 0 || !library.rrd_get_error().contains(LOCKED);
-                });
-        if (!library.rrd_get_error().isEmpty()) {
-            throw new IOException(library.rrd_get_error());
+        String error = Polling.until(READ_WITHIN, () -> errorOf(function), e -> !e.equals(LOCKED));
+        if (!error.isEmpty()) {
+            throw new IOException(error);
         }
+    }
+
+    private String errorOf(IntSupplier function) {
+        library.rrd_clear_error();
+        return function.getAsInt() == 0 ? "" : library.rrd_get_error();
     }
 
     /**

@@ -68,14 +68,10 @@ final class LinkCheck implements AutoCloseable {
      * @param isAsked whether the answer is still wanted
      */
     String trouble(BooleanSupplier isAsked) {
-        String[] found = {""}; // a link may break again before another look
-        Polling.await(
+        return Polling.until(
                 REACHED_WITHIN,
-                () -> {
-                    found[0] = missing();
-                    return found[0].isEmpty() || haveOthersCommitted || !isAsked.getAsBoolean();
-                });
-        return found[0];
+                this::missing,
+                found -> found.isEmpty() || haveOthersCommitted || !isAsked.getAsBoolean());
     }
 
     /** Whether a majority of the others has changed the engine. */

@@ -3,12 +3,12 @@ package org.jpmxcfs.transport.corosync.cpg;
 import static org.jpmxcfs.transport.corosync.cpg.CorosyncCallException.check;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import jnr.ffi.Pointer;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.jpmxcfs.transport.libc.Native;
 
@@ -25,8 +25,7 @@ public final class CpgGroup implements AutoCloseable {
     private static final int REASON_AT = 8;
     private static final int FLAGS_AT = 4 * Long.BYTES;
     private static final int BUFFER_BYTES = 192 << 10;
-    private static final long JOIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-    private static final long JOIN_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final Duration JOIN_WITHIN = Duration.ofSeconds(10);
 
     /**
      * Receives the events of a group, in the one order that all members see. Called by the thread
@@ -143,12 +142,7 @@ public final class CpgGroup implements AutoCloseable {
      * busy.
      */
     public void join() throws CorosyncCallException {
-        long deadline = System.nanoTime() + JOIN_NANOS_MAX;
-        int code = tryToJoin();
-        while (ResultCode.isTemporary(code) && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(JOIN_AGAIN_NANOS);
-            code = tryToJoin();
-        }
+        int code = Polling.until(JOIN_WITHIN, this::tryToJoin, got -> !ResultCode.isTemporary(got));
         check("cpg_join", code);
     }
 

@@ -5,15 +5,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Pointer;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.libc.LibC;
 import org.jpmxcfs.transport.libc.Native;
@@ -37,8 +38,7 @@ public final class QbServer implements AutoCloseable {
     private static final int ADDRESS_BYTES = 110; // struct sockaddr_un, as libqb gives it
     private static final int NAME_AT = 3; // behind the family and the zero of an abstract name
     private static final String STARTING_SUFFIX = ".starting";
-    private static final long NAME_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int NAME_WAITS_MAX = 5_000;
+    private static final Duration NAME_FREE_WITHIN = Duration.ofSeconds(5);
 
     private final QbConfig config;
     private final LibQb qb;
@@ -131,11 +131,9 @@ public final class QbServer implements AutoCloseable {
         // If the name is taken, libqb closes its own socket twice, and the second close can hit a
         // file that another thread has just opened, such as the journal or the mount. So libqb gets
         // only a name that is free. Daemons that start at the same time wait for each other here.
-        int starting = bind(config.name() + STARTING_SUFFIX);
-        for (int i = 0; starting == -ADDRESS_IN_USE && i < NAME_WAITS_MAX; i++) {
-            LockSupport.parkNanos(NAME_WAIT_NANOS);
-            starting = bind(config.name() + STARTING_SUFFIX);
-        }
+        String name = config.name() + STARTING_SUFFIX;
+        int starting =
+                Polling.until(NAME_FREE_WITHIN, () -> bind(name), fd -> fd != -ADDRESS_IN_USE);
         requireBound(starting);
         try {
             int probe = bind(config.name());

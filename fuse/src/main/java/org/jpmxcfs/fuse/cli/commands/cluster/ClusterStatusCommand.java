@@ -101,7 +101,7 @@ public final class ClusterStatusCommand extends PrintingCommand {
                             .formatted(mount.point()),
                     refused);
         }
-        Polling.Event<IOException> answers =
+        Polling.Look<Boolean, IOException> answers =
                 () -> LiveMount.at(mount.point()).status().order().isVerifiedAfter(previous);
         if (!Polling.await(VERIFIED_WITHIN, answers)) {
             throw new UserException(

@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -231,17 +232,11 @@ final class SwitchEngineCommand extends PrintingCommand {
     }
 
     private void awaitChange(Path point) throws IOException {
-        boolean isDone =
-                Polling.await(
-                        CHANGED_WITHIN,
-                        () -> {
-                            NodeStatus now = LiveMount.at(point).status();
-                            return isChanged(now) && now.quorate();
-                        });
-        if (!isDone) {
-            NodeStatus now = LiveMount.at(point).status();
+        Predicate<NodeStatus> isDone = status -> isChanged(status) && status.quorate();
+        NodeStatus now = Polling.until(CHANGED_WITHIN, () -> LiveMount.at(point).status(), isDone);
+        if (!isDone.test(now)) {
             throw new UserException(
-                    !isChanged(now) && now.quorate()
+                    now.quorate()
                             ? "the new engine found no majority, so the cluster kept the old one: see the log of each node, then run this again"
                             : "the nodes have agreed on the new engine, and it accepts no changes yet: look at 'jpmxcfs cluster status' and the log of each node");
         }
