@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.Ballot;
@@ -22,6 +21,7 @@ import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.Invariants;
+import org.jpmxcfs.log.util.Polling;
 
 /**
  * The journal on Chronicle Queue. One thread at a time may append, save a ballot or a commit index,
@@ -32,8 +32,7 @@ public final class ChronicleJournal implements Journal {
     /** A segment from further in the future was begun while the clock was wrong. */
     private static final long CLOCK_ERROR_MILLIS_MAX = 86_400_000;
 
-    private static final long SUSPENDED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-    private static final long SUSPENDED_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final Duration RESUMED_WITHIN = Duration.ofSeconds(5);
 
     private final JournalConfig config;
     private final InstantSource clock;
@@ -459,16 +458,12 @@ public final class ChronicleJournal implements Journal {
     }
 
     private void awaitFiles() throws JournalException {
-        long startNanos = isSuspended ? System.nanoTime() : 0; // each append comes here
-        while (isSuspended) {
-            if (System.nanoTime() - startNanos > SUSPENDED_NANOS_MAX) {
-                sync.syncRecords(); // throws if the disk has failed, where all files look deleted
-                throw new JournalException(
-                        Reason.FULL,
-                        "the files of the journal %s were deleted and cannot be written again yet; see the log"
-                                .formatted(config.directory()));
-            }
-            LockSupport.parkNanos(this, SUSPENDED_POLL_NANOS);
+        if (isSuspended && !Polling.await(RESUMED_WITHIN, () -> !isSuspended)) {
+            sync.syncRecords(); // throws if the disk has failed, where all files look deleted
+            throw new JournalException(
+                    Reason.FULL,
+                    "the files of the journal %s were deleted and cannot be written again yet; see the log"
+                            .formatted(config.directory()));
         }
     }
 

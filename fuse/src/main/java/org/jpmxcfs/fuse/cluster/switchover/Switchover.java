@@ -41,8 +41,7 @@ public final class Switchover implements AutoCloseable {
 
     private static final long FILL_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
     private static final String TOO_SHORT =
-            "its journal ends more than 5 million entries before that of another node: remove the node"
-                    + " from the cluster, and let it join again after the change";
+            "its journal ends more than 5 million entries before that of another node: remove the node from the cluster, and let it join again after the change";
 
     private final SwitchoverFiles files;
     private final ClusterAuthority authority;
@@ -180,8 +179,7 @@ public final class Switchover implements AutoCloseable {
                 await(FILL_NANOS_MAX, answer -> answer.lastIndex() >= index);
         if (next.size() < conf.nodes().size()) {
             throw new UserException(
-                    "not all nodes have prepared their journals in time: look into their logs, then"
-                            + " try it again; nothing was changed");
+                    "not all nodes have prepared their journals in time: look into their logs, then try it again; nothing was changed");
         }
         return next;
     }
@@ -202,8 +200,7 @@ public final class Switchover implements AutoCloseable {
             throws IOException {
         if (!membership.read().nodes().equals(conf.nodes())) {
             throw new UserException(
-                    "the members of the cluster have changed meanwhile; nothing was changed: try it"
-                            + " again");
+                    "the members of the cluster have changed meanwhile; nothing was changed: try it again");
         }
         long start = lastIndex(answers) + addedCount + ENTRIES_MAX;
         boolean isAsked = isAsked();
