@@ -52,6 +52,15 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <environmentVariables>
+            <!-- glibc overwrites freed memory, so a use of it in libqb or libcpg fails every time. -->
+            <MALLOC_PERTURB_>165</MALLOC_PERTURB_>
+          </environmentVariables>
+        </configuration>
+      </plugin>
       <!-- Tests of a whole node use the IPC client of this module's tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The connections of the service: their clients, and the messages on them. libqb calls every method
  * on the loop's thread, and no exception may reach it. A client waits without a time limit, so
- * every message is answered.
+ * every message is answered, or its connection is ended.
  *
  * <p>An answer has a header of 24 bytes, which holds the request's number at 0, the size of header
  * and data at 8, and the error at 16; the data follows.
@@ -35,13 +35,17 @@ final class QbConnections {
     private static final int ERROR_AT = 16;
     private static final int PIECE_BYTES = 16;
     private static final int BUFFER_BYTES_MIN = 64 << 10;
+    private static final String TOO_LARGE =
+            "IPC: the answer to request %d is larger than the %d bytes that a client takes (EMSGSIZE): ask for less, or read the files of the mount";
+    private static final Connected ENDING = new Connected(null, 0);
 
     private final LibQb qb;
+    private final QbLoop loop;
     private final IpcService service;
     private final QbConfig config;
     private final Map<Long, Connected> clients = new HashMap<>();
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
-    private final Pointer stats = Native.bytes(STATS_BYTES);
+    private final Pointer stats = Native.bytes(STATS_BYTES); // begins with the process id
     private final Pointer piece = Native.bytes(PIECE_BYTES); // address and size of the answer
     private ByteBuffer answer; // reused for each
     private final LibQb.ConnectionAccept accept = this::accept;
@@ -52,8 +56,9 @@ final class QbConnections {
 
     private record Connected(Client client, int messageBytesMax) {}
 
-    QbConnections(LibQb qb, IpcService service, QbConfig config) {
+    QbConnections(LibQb qb, QbLoop loop, IpcService service, QbConfig config) {
         this.qb = qb;
+        this.loop = loop;
         this.service = service;
         this.config = config;
         makeRoom(BUFFER_BYTES_MIN);
@@ -82,11 +87,10 @@ final class QbConnections {
                 LOG.warn("IPC: connection refused: {} are open already", config.connectionsMax());
                 return REJECTED;
             }
-            clients.put(
-                    connection,
-                    new Connected(
-                            new Client(uid, pid(connection), access),
-                            qb.qb_ipcs_connection_get_buffer_size(connection)));
+            boolean hasStats = qb.qb_ipcs_connection_stats_get(connection, stats, 0) == 0;
+            Client client = new Client(uid, hasStats ? stats.getInt(0) : 0, access);
+            int bytesMax = qb.qb_ipcs_connection_get_buffer_size(connection);
+            clients.put(connection, new Connected(client, bytesMax));
             return ACCEPTED;
         } catch (Throwable broken) {
             LOG.error("IPC: accepting a connection failed", broken);
@@ -94,14 +98,13 @@ final class QbConnections {
         }
     }
 
-    private int pid(long connection) {
-        return qb.qb_ipcs_connection_stats_get(connection, stats, 0) == 0 ? stats.getInt(0) : 0;
-    }
-
     private int process(long connection, Pointer message, long size) {
         int number = 0;
         IpcResponse response;
         Connected from = clients.get(connection);
+        if (from == ENDING) {
+            return 0; // it would take this answer for the one that it has missed
+        }
         try {
             byte[] copy = copy(message, size, from.messageBytesMax());
             number = RequestReader.number(copy);
@@ -131,18 +134,29 @@ final class QbConnections {
             IpcResponse fitting = response;
             if (size > to.messageBytesMax()) {
                 // libqb would try for two seconds, with all others waiting, and cut the client off.
-                warnOfTooLarge(number, to.messageBytesMax());
+                warnings.warn(number, TOO_LARGE.formatted(number, to.messageBytesMax()));
                 fitting = IpcResponse.refused(IpcErrno.EMSGSIZE);
             }
             long sent = send(connection, number, fitting);
             if (sent < 0) {
                 LOG.warn("IPC: answer to request {} not sent (errno {})", number, -sent);
-                qb.qb_ipcs_disconnect(connection);
+                end(connection);
             }
         } catch (Throwable broken) {
             LOG.error("IPC: sending the answer to request {} failed", number, broken);
-            qb.qb_ipcs_disconnect(connection);
+            end(connection);
         }
+    }
+
+    /** Not at once: that frees the connection, which libqb uses after a message's callback. */
+    private void end(long connection) {
+        clients.put(connection, ENDING);
+        loop.later(
+                () -> {
+                    if (clients.remove(connection, ENDING)) { // or the client has gone already
+                        qb.qb_ipcs_disconnect(connection);
+                    }
+                });
     }
 
     /** The bytes sent, or a negated errno: the data does not fit the client's buffer. */
@@ -164,12 +178,5 @@ final class QbConnections {
         // Unlike a jnr Pointer a buffer is filled without a call into C.
         answer = ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
         piece.putPointer(0, Pointer.wrap(Native.RUNTIME, answer));
-    }
-
-    private void warnOfTooLarge(int number, int bytesMax) {
-        warnings.warn(
-                number,
-                "IPC: the answer to request %d is larger than the %d bytes that a client takes (EMSGSIZE): ask for less, or read the files of the mount"
-                        .formatted(number, bytesMax));
     }
 }

@@ -1,15 +1,16 @@
 package org.jpmxcfs.transport.ipc.qb;
 
 import java.io.IOException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import jnr.ffi.Pointer;
 import org.jpmxcfs.transport.libc.LibC;
 import org.jpmxcfs.transport.libc.Native;
 import org.jpmxcfs.transport.libc.WakeUp;
 
 /**
- * An event loop of libqb that other threads can stop. {@code qb_loop_stop} alone does not wake a
- * loop that waits, so the loop stops itself. Made, run and freed by one thread; only {@link
- * #askToStop} is for others.
+ * An event loop of libqb that takes tasks. Made, run and freed by one thread; only {@link #later}
+ * and {@link #askToStop} are for others.
  *
  * <p>libqb keeps bare addresses of the functions in here, so every delegate is held in a field: the
  * garbage collector would otherwise free it under libqb, and the service would fall silent.
@@ -24,7 +25,7 @@ final class QbLoop {
     private final LibQb.DispatchAdd dispatchModify;
     private final LibQb.DispatchDelete dispatchDelete;
     private final Pointer pollHandlers;
-    private volatile Runnable last;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     QbLoop(LibQb qb, LibC libc) throws IOException {
         this.qb = qb;
@@ -34,7 +35,7 @@ final class QbLoop {
             wakeUp.close();
             throw new IOException("IPC: no event loop: out of memory, or too many open files");
         }
-        wake = (fd, events, context) -> stop();
+        wake = (fd, events, context) -> runTasks();
         // libqb's poll handlers carry no loop argument, hence closures over this one.
         jobAdd = (p, context, f) -> qb.qb_loop_job_add(loop, p, context, f);
         dispatchAdd =
@@ -66,22 +67,21 @@ final class QbLoop {
         wakeUp.close();
     }
 
-    /**
-     * Lets the loop end soon. Any thread may ask, at any time.
-     *
-     * @param atEnd run on the loop's thread just before
-     */
-    void askToStop(Runnable atEnd) {
-        last = atEnd;
+    /** Runs a task on the loop's thread, outside of any callback of a connection. */
+    void later(Runnable task) {
+        tasks.add(task);
         wakeUp.wake();
     }
 
-    private int stop() {
+    /** Lets the loop end soon. {@code qb_loop_stop} alone does not wake a loop that waits. */
+    void askToStop() {
+        later(() -> qb.qb_loop_stop(loop));
+    }
+
+    private int runTasks() {
         wakeUp.clear();
-        try {
-            last.run();
-        } finally {
-            qb.qb_loop_stop(loop);
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
         }
         return 0;
     }

@@ -73,8 +73,7 @@ public final class QbServer implements AutoCloseable {
             libc = LibraryLoader.create(LibC.class).load(LibC.SONAME); // keeps errno, for bind
         } catch (LinkageError missing) {
             LOG.warn(
-                    "IPC is off, Proxmox tools cannot connect: no library {}; install libqb100"
-                            + " ({})",
+                    "IPC is off, Proxmox tools cannot connect: no library {}; install libqb100 ({})",
                     LibQb.SONAME,
                     missing.getMessage().lines().findFirst().orElse(""));
             return Optional.empty();
@@ -87,7 +86,7 @@ public final class QbServer implements AutoCloseable {
     /** Disconnects all clients and stops; returns within 5 seconds. */
     @Override
     public void close() {
-        started.thenAccept(loop -> loop.askToStop(() -> qb.qb_ipcs_destroy(service)));
+        started.thenAccept(QbLoop::askToStop);
         if (!DaemonThreads.join(thread, STOP_MILLIS)) {
             LOG.warn("IPC: service {} did not stop within {} ms", config.name(), STOP_MILLIS);
         }
@@ -115,6 +114,7 @@ public final class QbServer implements AutoCloseable {
             listen(loop);
             started.complete(loop);
             loop.run();
+            qb.qb_ipcs_destroy(service);
         } catch (Throwable broken) {
             if (!started.completeExceptionally(broken)) {
                 LOG.error("IPC: service {} broke down", config.name(), broken);
@@ -127,7 +127,7 @@ public final class QbServer implements AutoCloseable {
     }
 
     private void listen(QbLoop loop) throws IOException {
-        connections = new QbConnections(qb, ipc, config);
+        connections = new QbConnections(qb, loop, ipc, config);
         // If the name is taken, libqb closes its own socket twice, and the second close can hit a
         // file that another thread has just opened, such as the journal or the mount. So libqb gets
         // only a name that is free. Daemons that start at the same time wait for each other here.

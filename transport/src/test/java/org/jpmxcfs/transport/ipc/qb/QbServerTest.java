@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.NativeParts;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
@@ -201,14 +203,33 @@ class QbServerTest {
         view.with("large", new byte[LARGEST_DATA]);
         try (QbClient stopped = QbClient.connect(name);
                 QbClient other = QbClient.connect(name)) {
-            long sent = 0;
-            for (int i = 0; i < 5; i++) {
+            Polling.Look<Boolean, IOException> isDisconnected =
+                    () -> {
+                        // when
+                        long sent = stopped.sendOnly(Messages.readConfig("large"));
+                        // then
+                        assertData("version", 1, other.ask(1));
+                        return sent == -107;
+                    };
+            assertTrue(Polling.await(Duration.ofMinutes(1), isDisconnected));
+        }
+    }
+
+    @Test
+    void shouldGoOnWhenClientsSendManyRequestsAndLeaveWithoutTheAnswers() throws IOException {
+        // given
+        view.with("large", new byte[LARGEST_DATA]);
+        try (QbClient other = QbClient.connect(name)) {
+            for (int requests = 1; requests <= 30; requests++) {
                 // when
-                sent = stopped.sendOnly(Messages.readConfig("large"));
+                try (QbClient leaving = QbClient.connect(name)) {
+                    for (int i = 0; i < requests; i++) {
+                        leaving.sendOnly(Messages.readConfig("large"));
+                    }
+                }
                 // then
                 assertData("version", 1, other.ask(1));
             }
-            assertEquals(-107, sent, "it is disconnected when there is no room for an answer");
         }
     }
 
