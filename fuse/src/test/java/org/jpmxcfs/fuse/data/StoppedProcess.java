@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -8,9 +9,11 @@ import java.io.Writer;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.util.Polling;
 
 /**
  * Runs a process under strace(1), which stops all its threads after each system call of some names.
@@ -19,6 +22,7 @@ import java.util.stream.Stream;
 final class StoppedProcess {
     private static final String STOPPED = "--- stopped by SIGSTOP ---";
 
+    private static final Duration STOP_WITHIN = Duration.ofMinutes(2);
     private static final int LINES_TOLD = 30;
 
     private StoppedProcess() {}
@@ -57,7 +61,7 @@ final class StoppedProcess {
                 if (process == 0) {
                     process = strace.children().findFirst().orElseThrow().pid();
                 }
-                if (stopped == threads(process)) { // strace tells it of each
+                if (areAllStopped(process, stopped, trace)) {
                     observer.stopped(call);
                     stopped = 0;
                     toShell.write("kill -CONT " + process + "\n");
@@ -93,6 +97,18 @@ final class StoppedProcess {
     /** The last lines, which say how the process ended. */
     private static List<String> tail(List<String> lines) {
         return lines.subList(Math.max(0, lines.size() - LINES_TOLD), lines.size());
+    }
+
+    /**
+     * Whether strace has told it of each thread. Of one that ends meanwhile it tells nothing, so
+     * this waits for that end or for the next line.
+     */
+    private static boolean areAllStopped(long process, int stopped, BufferedReader trace)
+            throws IOException {
+        assertTrue(
+                Polling.await(STOP_WITHIN, () -> trace.ready() || stopped >= threads(process)),
+                () -> "only %d threads of process %d have stopped".formatted(stopped, process));
+        return stopped >= threads(process);
     }
 
     private static long threads(long process) throws IOException {
