@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.Workplace;
+import org.jpmxcfs.log.util.Polling;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,12 @@ class LauncherTest {
         Files.createDirectories(dir.resolve("java/bin"));
         crashes = Files.createDirectories(dir.resolve("tmp"));
         Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    }
+
+    /** After a mount the launcher makes its archive of classes in the background, in here. */
+    @AfterEach
+    void awaitBackgroundWork() {
+        assertTrue(Polling.await(Duration.ofSeconds(SECONDS_MAX), () -> !isLauncherRunning()));
     }
 
     @Test
@@ -145,7 +154,8 @@ class LauncherTest {
     void shouldReturnWhenTheDaemonSaysItIsMountedAndLeaveItRunning() throws Exception {
         // given
         Path pid = dir.resolve("pid");
-        java("echo $$ >" + pid + "; echo 'mounted on /mnt/pve'; exec sleep 60");
+        String makesNoArchive = "case $* in *" + MAKES + "*) exit 1;; esac;";
+        java(makesNoArchive + "echo $$ >" + pid + "; echo 'mounted on /mnt/pve'; exec sleep 60");
 
         // when
         CommandRun run = launch("mount", "/mnt/pve");
@@ -469,12 +479,16 @@ class LauncherTest {
         }
     }
 
-    private static void awaitFile(Path file) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
-        while (Files.notExists(file)) {
-            assertTrue(System.nanoTime() < deadline, "not made: " + file);
-            Thread.onSpinWait();
-        }
+    private boolean isLauncherRunning() {
+        return ProcessHandle.allProcesses()
+                .flatMap(process -> process.info().commandLine().stream())
+                .anyMatch(line -> line.contains(dir.resolve("share/jpmxcfs") + " "));
+    }
+
+    private static void awaitFile(Path file) {
+        assertTrue(
+                Polling.await(Duration.ofSeconds(SECONDS_MAX), () -> Files.exists(file)),
+                "not made: " + file);
     }
 
     private void java(String script) throws IOException {
