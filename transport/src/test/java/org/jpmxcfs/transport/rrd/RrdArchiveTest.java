@@ -122,7 +122,7 @@ class RrdArchiveTest {
 
     @Test
     void shouldKeepSampleThatComesWhileTheFileIsRead() throws Exception {
-        // given: a reader with librrd's lock, fcntl(F_SETLK), until soon after its input ends
+        // given: a reader that holds librrd's lock until 0.2 s after its input is closed
         String script =
                 """
                 open(my $file, '<', $ARGV[0]) or die;
@@ -233,8 +233,12 @@ class RrdArchiveTest {
     }
 
     private void awaitLastUpdate(long time, String... options) throws Exception {
-        Polling.await(Duration.ofMinutes(1), () -> lastUpdate(STORAGE, options) == time);
-        assertEquals(time, lastUpdate(STORAGE, options));
+        long last =
+                Polling.until(
+                        Duration.ofMinutes(1),
+                        () -> lastUpdate(STORAGE, options),
+                        seen -> seen == time);
+        assertEquals(time, last);
     }
 
     /** With the socket of rrdcached as an option, it writes the file first. */
@@ -253,7 +257,7 @@ class RrdArchiveTest {
         Process process = builder.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes());
         if (output.contains("could not lock RRD")) {
-            return rrdtool(command, file, more); // it does not wait for a writer
+            return rrdtool(command, file, more); // rrdtool fails while the archive writes the file
         }
         assertEquals(0, process.waitFor(), output);
         return output;

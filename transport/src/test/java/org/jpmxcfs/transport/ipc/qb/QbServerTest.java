@@ -211,7 +211,9 @@ class QbServerTest {
                         assertData("version", 1, other.ask(1));
                         return sent == -107;
                     };
-            assertTrue(Polling.await(Duration.ofMinutes(1), isDisconnected));
+            assertTrue(
+                    Polling.await(Duration.ofMinutes(1), isDisconnected),
+                    "it is disconnected when there is no room for an answer");
         }
     }
 
