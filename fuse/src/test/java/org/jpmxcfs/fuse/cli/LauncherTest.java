@@ -55,7 +55,7 @@ class LauncherTest {
         Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
     }
 
-    /** After a mount the launcher makes its archive of classes in the background, in here. */
+    /** After a mount, a background job of the launcher still writes to the test directory. */
     @AfterEach
     void awaitBackgroundWork() {
         assertTrue(Polling.await(Duration.ofSeconds(SECONDS_MAX), () -> !isLauncherRunning()));

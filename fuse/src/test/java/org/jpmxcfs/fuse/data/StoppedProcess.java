@@ -100,8 +100,8 @@ final class StoppedProcess {
     }
 
     /**
-     * Whether strace has told it of each thread. Of one that ends meanwhile it tells nothing, so
-     * this waits for that end or for the next line.
+     * Whether strace has reported the stop of every thread. It reports nothing for a thread that
+     * exits meanwhile, so this waits until that thread is gone or another line arrives.
      */
     private static boolean areAllStopped(long process, int stopped, BufferedReader trace)
             throws IOException {

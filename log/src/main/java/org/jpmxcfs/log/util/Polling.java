@@ -16,13 +16,13 @@ public final class Polling {
         T take() throws E;
     }
 
-    /** Whether it becomes true in time. */
+    /** Whether the condition becomes true within the time limit. */
     public static <E extends Exception> boolean await(Duration within, Look<Boolean, E> look)
             throws E {
         return until(within, look, Boolean::booleanValue);
     }
 
-    /** What ends the wait, or was seen last. A pause is a 20th of the time so far. */
+    /** Returns the last value seen. Each pause is a 20th of the time waited so far. */
     public static <T, E extends Exception> T until(
             Duration within, Look<T, E> look, Predicate<T> endsWait) throws E {
         long startNanos = System.nanoTime();

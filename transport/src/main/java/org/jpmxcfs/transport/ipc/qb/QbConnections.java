@@ -103,7 +103,7 @@ final class QbConnections {
         IpcResponse response;
         Connected from = clients.get(connection);
         if (from == ENDING) {
-            return 0; // it would take this answer for the one that it has missed
+            return 0; // the client would mistake this answer for the one that was not sent
         }
         try {
             byte[] copy = copy(message, size, from.messageBytesMax());
@@ -148,12 +148,13 @@ final class QbConnections {
         }
     }
 
-    /** Not at once: that frees the connection, which libqb uses after a message's callback. */
+    /** Disconnects later, because libqb still uses the connection when the callback returns. */
     private void end(long connection) {
         clients.put(connection, ENDING);
         loop.later(
                 () -> {
-                    if (clients.remove(connection, ENDING)) { // or the client has gone already
+                    if (clients.remove(
+                            connection, ENDING)) { // false if the client has already left
                         qb.qb_ipcs_disconnect(connection);
                     }
                 });
