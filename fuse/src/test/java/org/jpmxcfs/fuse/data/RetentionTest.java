@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -34,9 +31,9 @@ import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 class RetentionTest {
     private static final Path NO_FILE = Path.of("none");
@@ -167,28 +164,25 @@ class RetentionTest {
 
     @Test
     void shouldWarnOnceOfAReaderOnlyWhileItKeepsWhatIsDue() throws Exception {
-        Logger logger = (Logger) LoggerFactory.getLogger(Retention.class);
-        ListAppender<ILoggingEvent> logged = new ListAppender<>();
-        logged.start();
-        logger.addAppender(logged);
         Process reader = null;
         StoredNode.open(dataDir).close(); // leaves a segment without entries
-        try (StoredNode node = StoredNode.open(dataDir)) {
+        try (Logged logged = Logged.by(Retention.class);
+                StoredNode node = StoredNode.open(dataDir)) {
             reader = ReaderProcess.start(dataDir.resolve("journal"));
             Retention retention = retention(node);
             node.write("a", 10);
             node.materializer.flush();
             // when nothing is due, and then too much is there
             retention.drop();
-            assertEquals(List.of(), logged.list);
+            assertEquals(List.of(), logged.messages());
             assertEquals("", retention.trouble());
             node.write("b", 900);
             node.materializer.flush();
             retention.drop();
             retention.drop();
             // then
-            assertEquals(1, logged.list.size(), logged.list::toString);
-            String warning = logged.list.get(0).getFormattedMessage();
+            assertEquals(1, logged.messages().size(), logged.messages()::toString);
+            String warning = logged.messages().get(0);
             assertTrue(warning.contains("process " + reader.pid() + " reads them"), warning);
             assertTrue(warning.endsWith(retention.trouble()), warning);
             assertFalse(retention.trouble().isEmpty());
@@ -201,7 +195,6 @@ class RetentionTest {
             reader.destroyForcibly().waitFor();
             assertEquals("", retention.trouble());
         } finally {
-            logger.detachAppender(logged);
             if (reader != null) {
                 reader.destroyForcibly().waitFor();
             }

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,13 +18,13 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.FailedAttempts;
 import org.jpmxcfs.fuse.http.api.Authenticator;
+import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Authentication, and what each user may see. */
 class AccessTest {
@@ -178,20 +175,14 @@ class AccessTest {
     @Test
     void shouldNotLetInvalidLoginsFloodTheLog() throws Exception {
         // given
-        Logger logger = (Logger) LoggerFactory.getLogger(Authenticator.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        try {
+        try (Logged logged = Logged.by(Authenticator.class)) {
             // when
             for (int i = 0; i < 3 * FailedAttempts.FAILURES_MAX; i++) {
                 node.loginWith("old link");
             }
-        } finally {
-            logger.detachAppender(log);
+            // then
+            assertEquals(FailedAttempts.FAILURES_MAX, logged.messages().size());
         }
-        // then
-        assertEquals(FailedAttempts.FAILURES_MAX, log.list.size());
     }
 
     /**

@@ -3,16 +3,11 @@ package org.jpmxcfs.fuse.cluster.adoption;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.fuse.cluster.stopped.StoppedNode;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -23,9 +18,9 @@ import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 class AdoptionTaskTest {
     private static final String CONF =
@@ -49,14 +44,11 @@ class AdoptionTaskTest {
     void shouldReportAPermanentErrorOnce() throws Exception {
         // given a former tree that was deleted
         DataDirectory data = new DataDirectory(Files.createDirectory(directory.resolve("data")));
-        Logger logger = (Logger) LoggerFactory.getLogger(AdoptionTask.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
         AtomicInteger readCount = new AtomicInteger();
 
         // when
-        try (StoppedNode cluster = StoppedNode.open(data, System.err::println)) {
+        try (Logged logged = Logged.by(AdoptionTask.class);
+                StoppedNode cluster = StoppedNode.open(data, System.err::println)) {
             note(data, "gone");
             cluster.files().replace("corosync.conf", Names.toBytes(CONF));
             SequencedFiles files =
@@ -71,15 +63,13 @@ class AdoptionTaskTest {
                 task.start();
                 Until.holds("it was tried again", () -> readCount.get() > 5);
             }
-        } finally {
-            logger.detachAppender(log);
-        }
 
-        // then
-        assertEquals(1, log.list.size(), log.list.toString());
-        String message = log.list.get(0).getFormattedMessage();
-        assertTrue(message.contains(data + "/gone"), message);
-        assertTrue(message.endsWith("run 'jpmxcfs node adopt --forget'"), message);
+            // then
+            assertEquals(1, logged.messages().size(), logged.messages()::toString);
+            String message = logged.messages().get(0);
+            assertTrue(message.contains(data + "/gone"), message);
+            assertTrue(message.endsWith("run 'jpmxcfs node adopt --forget'"), message);
+        }
     }
 
     @Test
@@ -92,14 +82,10 @@ class AdoptionTaskTest {
         try (StoppedNode former = StoppedNode.open(old, System.err::println)) {
             write(former, "nodes/node2/qemu-server/100.conf", config.formatted(100));
         }
-        Logger logger = (Logger) LoggerFactory.getLogger(AdoptionTask.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger.addAppender(log);
 
         // when
-        try (StoppedNode cluster = StoppedNode.open(data, System.err::println)) {
+        try (Logged logged = Logged.by(AdoptionTask.class);
+                StoppedNode cluster = StoppedNode.open(data, System.err::println)) {
             write(cluster, "nodes/node1/qemu-server/101.conf", config.formatted(101));
             write(cluster, "corosync.conf", CONF);
             note(data, "../old");
@@ -107,17 +93,13 @@ class AdoptionTaskTest {
             try (BackgroundTask task =
                     new AdoptionTask(data, "node2", files).retrying(Duration.ofMillis(1))) {
                 task.start();
-                Until.holds(
-                        "it has reported",
-                        () -> log.list.stream().anyMatch(line -> line.getLevel() == Level.WARN));
+                Until.holds("it has reported", () -> !logged.warnings().isEmpty());
             }
-        } finally {
-            logger.detachAppender(log);
-        }
 
-        // then
-        String message = log.list.get(log.list.size() - 1).getFormattedMessage();
-        assertTrue(message.contains("see 'jpmxcfs node adopt --dry-run'"), message);
+            // then
+            String message = logged.messages().get(logged.messages().size() - 1);
+            assertTrue(message.contains("see 'jpmxcfs node adopt --dry-run'"), message);
+        }
     }
 
     private static void note(DataDirectory data, String from) throws IOException {

@@ -4,17 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Nodes that tell each other of their states; a state is a chain of checksums. */
 class DivergenceTest {
@@ -188,9 +185,6 @@ class DivergenceTest {
     @Test
     void shouldWarnOfTwoThatDifferAlthoughTheyWereAlikeBefore() {
         // given
-        Logger logger = (Logger) LoggerFactory.getLogger(Divergence.class);
-        ListAppender<ILoggingEvent> logged = new ListAppender<>();
-        logged.start();
         cluster(2);
         peers.forEach(peer -> peer.apply(4096));
         compareAll();
@@ -198,18 +192,15 @@ class DivergenceTest {
         // when
         peers.get(0).sum++;
         peers.forEach(peer -> peer.apply(64));
-        logger.addAppender(logged);
-        try {
+        try (Logged logged = Logged.by(Divergence.class)) {
             for (int i = 0; i < 20; i++) {
                 compareAll();
             }
-        } finally {
-            logger.detachAppender(logged);
-        }
 
-        // then
-        assertEquals(2, logged.list.size(), "each warns once");
-        assertEquals(List.of(), divergent());
+            // then
+            assertEquals(2, logged.messages().size(), "each warns once");
+            assertEquals(List.of(), divergent());
+        }
     }
 
     @Test
