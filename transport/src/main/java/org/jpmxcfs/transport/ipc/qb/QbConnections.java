@@ -80,11 +80,11 @@ final class QbConnections {
         try {
             Access access = Access.of(uid, gid, config.readersGid());
             if (access == Access.REFUSED) {
-                LOG.warn("IPC: connection of uid {} gid {} refused", uid, gid);
+                warnings.warn("user", "IPC: uid %d gid %d may not connect".formatted(uid, gid));
                 return REJECTED;
             }
             if (clients.size() >= config.connectionsMax()) {
-                LOG.warn("IPC: connection refused: {} are open already", config.connectionsMax());
+                warnings.warn("limit", "IPC: client refused, " + clients.size() + " are connected");
                 return REJECTED;
             }
             boolean hasStats = qb.qb_ipcs_connection_stats_get(connection, stats, 0) == 0;
@@ -139,7 +139,7 @@ final class QbConnections {
             }
             long sent = send(connection, number, fitting);
             if (sent < 0) {
-                LOG.warn("IPC: answer to request {} not sent (errno {})", number, -sent);
+                warnings.warn(sent, "IPC: a client left or reads no answers, errno " + -sent);
                 end(connection);
             }
         } catch (Throwable broken) {
@@ -153,8 +153,7 @@ final class QbConnections {
         clients.put(connection, ENDING);
         loop.later(
                 () -> {
-                    if (clients.remove(
-                            connection, ENDING)) { // false if the client has already left
+                    if (clients.remove(connection, ENDING)) { // unless the client has left
                         qb.qb_ipcs_disconnect(connection);
                     }
                 });

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.Authors;
+import org.jpmxcfs.transport.Logged;
 import org.jpmxcfs.transport.NativeParts;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.IpcService;
@@ -221,7 +222,8 @@ class QbServerTest {
     void shouldGoOnWhenClientsSendManyRequestsAndLeaveWithoutTheAnswers() throws IOException {
         // given
         view.with("large", new byte[LARGEST_DATA]);
-        try (QbClient other = QbClient.connect(name)) {
+        try (Logged logged = Logged.by(QbConnections.class);
+                QbClient other = QbClient.connect(name)) {
             for (int requests = 1; requests <= 30; requests++) {
                 // when
                 try (QbClient leaving = QbClient.connect(name)) {
@@ -232,6 +234,8 @@ class QbServerTest {
                 // then
                 assertData("version", 1, other.ask(1));
             }
+            List<String> warnings = logged.warnings();
+            assertEquals(warnings.stream().distinct().toList(), warnings, "none is repeated");
         }
     }
 
@@ -274,6 +278,27 @@ class QbServerTest {
             assertData("version", 1, second.ask(1));
             first.close();
             assertData("version", 1, connectWhenThereIsRoom());
+        }
+    }
+
+    @Test
+    void shouldWarnOnceOfEachReasonToRefuseClients() throws Exception {
+        // given
+        server.close();
+        server = QbServer.start(config(0), service).orElseThrow();
+        try (Logged logged = Logged.by(QbConnections.class)) {
+            // when
+            for (int i = 0; i < 3; i++) {
+                assertThrows(IOException.class, () -> QbClient.connect(name));
+                AsUser.run(
+                        1, 2, () -> assertThrows(IOException.class, () -> QbClient.connect(name)));
+            }
+            // then
+            assertEquals(
+                    List.of(
+                            "IPC: client refused, 0 are connected",
+                            "IPC: uid 1 gid 2 may not connect"),
+                    logged.warnings());
         }
     }
 
