@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The history, and restorations, over the web interface. */
-@Timeout(1_200)
+// The HTTP client of Java 17 ignores an interrupt while it waits for the next line of a stream.
+@Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HistoryPagesTest {
     @TempDir Path dir;
     private ServedNode node;
@@ -158,6 +160,23 @@ class HistoryPagesTest {
             }
         }
         assertEquals(told, seen);
+    }
+
+    @Test
+    void shouldStreamAllThatHappensOnceTheClientHasTheHeaders() throws Exception {
+        // given
+        node.submit(new Mutation.LogMessage(6, 1, "node1", "root", "test", "earlier"));
+        node.delayBy(Duration.ofMillis(100));
+        try (Stream<String> lines = client.lines("/api/v1/watch")) {
+            // when
+            node.submit(new Mutation.Create(Location.of("first")));
+            node.submit(new Mutation.LogMessage(6, 1, "node1", "root", "test", "second"));
+
+            // then
+            List<String> seen = lines.filter(line -> line.startsWith("data:")).limit(2).toList();
+            assertTrue(seen.toString().contains("first"), seen::toString);
+            assertTrue(seen.toString().contains("second"), seen::toString);
+        }
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.stopped.StoppedNode;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -41,6 +42,7 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.FreePort;
 
 /** The page of a node that is not mounted, and a client of it. */
@@ -53,6 +55,7 @@ final class ServedNode implements AutoCloseable {
     private final WebServer server;
     private final HttpClient http;
     private final SequencedFiles files;
+    private volatile long delayNanos;
     final int port;
 
     ServedNode(Path directory) throws IOException {
@@ -64,14 +67,24 @@ final class ServedNode implements AutoCloseable {
                 new ApiContext(
                         "node1",
                         data,
-                        node::tree,
+                        this::servedTree,
                         files,
-                        count -> node.tree().clusterLog().newest(count),
+                        count -> servedTree().clusterLog().newest(count),
                         this::status,
                         new FindingsFile(node::tree)::content,
                         () -> ChangeTimes.NONE);
         server = WebServer.start(new InetSocketAddress("127.0.0.1", port), null, served, codes);
         http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(10)).build();
+    }
+
+    /** Lets the server wait this long before each look at the tree, as on a busy machine. */
+    void delayBy(Duration delay) {
+        delayNanos = delay.toNanos();
+    }
+
+    private Tree servedTree() {
+        LockSupport.parkNanos(delayNanos);
+        return node.tree();
     }
 
     private NodeStatus status() {

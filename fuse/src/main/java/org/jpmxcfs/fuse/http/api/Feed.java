@@ -1,12 +1,10 @@
 package org.jpmxcfs.fuse.http.api;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -14,6 +12,7 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.LogLineJson;
 import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.http.EventStream;
+import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -49,7 +48,6 @@ final class Feed implements AutoCloseable {
                     (reason, failure) -> LOG.warn("open pages miss news: {}", reason, failure));
 
     // Used by the thread only.
-    private Set<LogLine> known; // lines of the cluster log; null while there are no clients
     private long loggedNanos;
     private long pingedNanos;
 
@@ -65,18 +63,19 @@ final class Feed implements AutoCloseable {
         task.startAfter(BackgroundTask.UNTIL_WOKEN);
     }
 
-    /** A watching client; used by the thread of the feed only. */
+    /** A watching client. Once it is added, only the thread of the feed uses it. */
     private static final class Watcher {
         private final ApiRequest request;
         private final Selection wanted;
-        private final EventStream stream;
+        private EventStream stream;
         private long last; // changes up to this entry were sent, or not requested
+        private List<LogLine> log; // the newest lines that were sent, or not requested
 
-        Watcher(ApiRequest request, Selection wanted, EventStream stream, long last) {
+        Watcher(ApiRequest request, Selection wanted, long last, List<LogLine> log) {
             this.request = request;
             this.wanted = wanted;
-            this.stream = stream;
             this.last = last;
+            this.log = log;
         }
     }
 
@@ -89,22 +88,24 @@ final class Feed implements AutoCloseable {
     }
 
     /**
-     * Adds a client, for changes below a path after entry {@code since}; empty for new ones only.
+     * Answers with the changes below a path after entry {@code since}; empty for new ones only. The
+     * start is fixed here, so that a client misses nothing that happens after it has the headers.
      */
-    void add(
-            ApiRequest request,
-            String path,
-            Predicate<String> files,
-            EventStream stream,
-            OptionalLong since) {
+    WebResponse watch(
+            ApiRequest request, String path, Predicate<String> files, OptionalLong since) {
+        long last = since.orElseGet(() -> context.tree().get().appliedIndex());
+        Predicate<String> isWithin = file -> path.isEmpty() || (file + '/').startsWith(path + '/');
+        Selection wanted = new Selection(by -> true, isWithin.and(files));
+        Watcher watcher = new Watcher(request, wanted, last, context.log().apply(LINES));
+        return WebResponse.events(stream -> add(watcher, stream));
+    }
+
+    private void add(Watcher watcher, EventStream stream) {
         if (isFull()) {
             stream.close();
             return;
         }
-        long last = since.orElseGet(() -> context.tree().get().appliedIndex());
-        Predicate<String> isWithin = file -> path.isEmpty() || (file + '/').startsWith(path + '/');
-        Selection wanted = new Selection(by -> true, isWithin.and(files));
-        Watcher watcher = new Watcher(request, wanted, stream, last);
+        watcher.stream = stream;
         watchers.add(watcher);
         stream.onClose(() -> watchers.remove(watcher));
         stream.ping(); // so that the headers are sent before the first change
@@ -112,26 +113,27 @@ final class Feed implements AutoCloseable {
     }
 
     private long look() {
-        if (watchers.isEmpty()) {
-            known = null;
+        // Copied first: a client that is added later may be ahead of what is read below.
+        List<Watcher> present = List.copyOf(watchers);
+        if (present.isEmpty()) {
             return BackgroundTask.UNTIL_WOKEN;
         }
-        tellChanges();
+        tellChanges(present);
         long now = System.nanoTime();
-        if (known == null || now - loggedNanos >= LOG_LOOK_NANOS) {
+        if (now - loggedNanos >= LOG_LOOK_NANOS) {
             loggedNanos = now;
-            tellLog();
+            tellLog(present);
         }
         if (now - pingedNanos >= PING_NANOS) {
             pingedNanos = now;
-            admitted(watchers).forEach(watcher -> watcher.stream.ping());
+            admitted(present).forEach(watcher -> watcher.stream.ping());
         }
         return LOOK_NANOS;
     }
 
-    private void tellChanges() {
+    private void tellChanges(List<Watcher> present) {
         long now = context.tree().get().appliedIndex();
-        List<Watcher> behind = admitted(watchers.stream().filter(one -> one.last != now).toList());
+        List<Watcher> behind = admitted(present.stream().filter(one -> one.last != now).toList());
         if (behind.isEmpty()) {
             return;
         }
@@ -189,21 +191,17 @@ final class Feed implements AutoCloseable {
         watcher.last = to;
     }
 
-    private void tellLog() {
+    private void tellLog(List<Watcher> present) {
         List<LogLine> newest = context.log().apply(LINES);
-        List<String> texts =
-                newest.stream()
-                        .filter(line -> known != null && !known.contains(line))
-                        .map(line -> LogLineJson.of(line).toString())
-                        .toList();
-        if (!texts.isEmpty()) {
-            for (Watcher watcher : admitted(watchers)) {
-                for (int i = texts.size() - 1; i >= 0; i--) { // oldest first
-                    watcher.stream.send("log", null, texts.get(i));
+        List<Watcher> behind = present.stream().filter(one -> !one.log.equals(newest)).toList();
+        for (Watcher watcher : admitted(behind)) {
+            for (int i = newest.size() - 1; i >= 0; i--) { // oldest first
+                if (!watcher.log.contains(newest.get(i))) {
+                    watcher.stream.send("log", null, LogLineJson.of(newest.get(i)).toString());
                 }
             }
+            watcher.log = newest;
         }
-        known = new HashSet<>(newest);
     }
 
     @Override

@@ -146,6 +146,6 @@ record HistoryEndpoints(
         if (feed.isFull()) {
             throw Problem.of(503, "too many open event streams; close unused pages");
         }
-        return WebResponse.events(stream -> feed.add(request, path, files, stream, since));
+        return feed.watch(request, path, files, since);
     }
 }
