@@ -56,7 +56,8 @@
     <jvm.native/>
     <!-- Native parts and scratch files of libraries stay in target, whatever ends a test. -->
     <jvm.properties>-Dorg.sqlite.tmpdir=${project.build.directory} -Dproject.build.directory=${project.build.directory} -Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Djava.awt.headless=true</jvm.properties>
-    <test.jvm.size>-Xmx2g</test.jvm.size>
+    <!-- A test that hangs is interrupted, and the stacks of its threads are printed. Preparations may have to download a system. -->
+    <test.jvm.limits>-Xmx2g -Djunit.jupiter.execution.timeout.default=20m -Djunit.jupiter.execution.timeout.lifecycle.method.default=60m -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.limits>
     <!-- Tests are short: the second compiler and a collector with threads of its own would cost more than they save. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
     <!-- The tags of the tests named *IT that run; all for none. `fuse/bin/jpmxcfs test` sets it to "short". -->
@@ -320,7 +321,7 @@
           <configuration>
             <!-- Half of the time the tests wait: for time-outs, processes or the disk. -->
             <forkCount>4</forkCount>
-            <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.size} ${test.jvm.short}</argLine>
+            <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -330,7 +331,7 @@
           <configuration>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excluded}</excludedGroups>
-            <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.size} ${test.jvm.short}</argLine>
+            <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

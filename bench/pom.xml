@@ -14,7 +14,7 @@
 
   <properties>
     <!-- With Java's second compiler: for benchmarks, and for long simulations, which take half the processor time with it. -->
-    <test.jvm.computing>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.size} -XX:+UseSerialGC</test.jvm.computing>
+    <test.jvm.computing>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} -XX:+UseSerialGC</test.jvm.computing>
   </properties>
 
   <dependencies>

@@ -24,7 +24,6 @@ import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.tree.StateCut;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class FlushTest {
@@ -100,7 +99,6 @@ class FlushTest {
     }
 
     @Test
-    @Timeout(1_200)
     void shouldNeverDelayWritersForTheDatabase() throws Exception {
         // given a flush that does not end
         MaterializerConfig config = new MaterializerConfig(60_000, 4 << 10, 20, 1 << 20);

@@ -17,10 +17,8 @@ import org.jpmxcfs.transport.FreePort;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A server for four connections, and clients that want all of them. */
-@Timeout(1_200)
 class ConnectionLimitsTest {
     private static final int CONNECTIONS_MAX = 4;
     private static final String REQUEST = "GET /health HTTP/1.1\r\nHost: x\r\n\r\n";

@@ -17,13 +17,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Malicious, malformed and slow clients. */
-@Timeout(1_200)
 class HostileClientsTest {
     private static final int SLOW = 1_000;
     private static final int WATCHERS_MAX = 64;

@@ -35,12 +35,10 @@ import org.jpmxcfs.transport.pki.Pem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The protocols of a server with TLS. */
-@Timeout(1_200)
 class TlsTest {
     private static final byte ALERT = 21;
     private static final byte PROTOCOL_VERSION = 70;

@@ -14,14 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * One day of a node, in a minute: two people save files with ten programs while the services of HA
  * write their states. Editors are real where they are installed; the others make the system calls
  * that were recorded of them.
  */
-@Timeout(1_200)
 class DayIT {
     private static final int ANNA = 1_001;
     private static final int BEN = 1_002;

@@ -17,12 +17,10 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A data directory on a file system of 64 MiB that gets full, and has room again. */
-@Timeout(1_200)
 class DiskFullIT {
     private static final long DISK_BYTES = 64 << 20;
     private static final int BIG = 1 << 20;

@@ -12,13 +12,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * The service of a single machine is restarted, upgraded and killed under its clients. {@code
  * -Djpmxcfs.restarts=N -Djpmxcfs.kills=N} do it more often.
  */
-@Timeout(1_200)
 class HandoverIT {
     private static final int RESTARTS = Integer.getInteger("jpmxcfs.restarts", 2);
     private static final int KILLS = Integer.getInteger("jpmxcfs.kills", 5);

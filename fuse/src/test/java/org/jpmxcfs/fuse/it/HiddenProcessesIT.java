@@ -11,10 +11,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** On a machine whose {@code /proc} hides processes, as guides for hardening advise. */
-@Timeout(1_200)
 class HiddenProcessesIT {
     private static final String CAPABILITIES = "CapabilityBoundingSet=";
 

@@ -23,10 +23,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 
 /** What a client on the real libqb sees of a mounted node. */
-@Timeout(1_200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class IpcIT {
     private static final int VERSION = 1;

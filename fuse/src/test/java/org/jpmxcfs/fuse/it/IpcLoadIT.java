@@ -18,7 +18,6 @@ import org.jpmxcfs.transport.ipc.qb.QbClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * What local clients cost and how long they wait. The figures are printed; the wait is held to a
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
  * the limit means the same on any machine. A pipe between threads of one core is faster than any
  * wake-up of another core, so it counts as no less than such a wake-up takes.
  */
-@Timeout(1_200)
 class IpcLoadIT {
     private static final int WARM_UP = 60_000;
     private static final int ROUNDS = 3;

@@ -18,10 +18,8 @@ import org.jpmxcfs.transport.ipc.qb.QbClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What local clients find after their node was stopped or killed. */
-@Timeout(1_200)
 class IpcRestartIT {
     private static final int WAITING_CLIENTS = 4;
     private static final long ENOTCONN = -107;

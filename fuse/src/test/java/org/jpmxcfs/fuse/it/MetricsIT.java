@@ -33,10 +33,8 @@ import org.jpmxcfs.transport.pki.Keys;
 import org.jpmxcfs.transport.pki.Pem;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Metrics and health of a mounted node, as a monitoring system sees them. */
-@Timeout(1_200)
 class MetricsIT {
     private static final int CONNECTIONS_MAX = 32;
 

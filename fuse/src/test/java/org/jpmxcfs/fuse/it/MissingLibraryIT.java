@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A node on a machine whose libqb and librrd cannot be loaded. */
-@Timeout(1_200)
 class MissingLibraryIT {
     @AutoClose private Daemon node;
 

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** In a container whose first process is no init: nobody collects a daemon that has ended. */
-@Timeout(1_200)
 class NoInitIT {
     private static final String FIRST_PROCESS =
             "exec 'sh', '-c', $ARGV[0] unless $child = fork; waitpid $child, 0; exit $? >> 8";

@@ -15,13 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * What {@code jpmxcfs package} writes. The Debian package is installed below a directory of its own
  * with a package database of its own, so that the system stays as it is.
  */
-@Timeout(1_200)
 class PackageIT {
     private static final String ALIAS = "etc/systemd/system/pve-cluster.service";
     private static final String UNCOMPRESSED = "DPKG_DEB_COMPRESSOR_TYPE=none";

@@ -24,13 +24,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jpmxcfs.transport.FreePort;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * The JSON of commands and routes keeps the fields of the released version, each with its type.
  * Programs read them.
  */
-@Timeout(1_200)
 class ReleasedJsonIT {
     private static final Path RELEASED = Path.of("src/test/resources/released/json.txt");
     private static final String MEMBER = "member$ ";

@@ -10,10 +10,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The daemon as systemd sees it, as far as that can be tried without systemd running. */
-@Timeout(1_200)
 class ServiceIT {
     private static final String RECEIVER =
             "import socket, sys\n"

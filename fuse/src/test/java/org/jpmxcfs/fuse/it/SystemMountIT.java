@@ -10,13 +10,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * The file system at {@code /etc/pve} as recipes and scripts for pmxcfs use it: by its fixed paths
  * and by the name of its process. Each test has namespaces of its own for mounts and processes.
  */
-@Timeout(1_200)
 class SystemMountIT {
     /** {@code /etc/pve} is a volume of its own here. */
     private static final String MACHINE =

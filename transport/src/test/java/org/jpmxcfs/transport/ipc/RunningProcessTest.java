@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class RunningProcessTest {
     /**
@@ -19,7 +18,6 @@ class RunningProcessTest {
     private static final String ZOMBIE = "exec 3<&0; read line <&3 & echo $!; exec sleep 600";
 
     @Test
-    @Timeout(1_200)
     void shouldTellAZombieFromWhatRuns() throws IOException {
         Process parent = new ProcessBuilder("sh", "-c", ZOMBIE).start();
         try (BufferedReader out = parent.inputReader()) {

@@ -25,11 +25,9 @@ import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.NativeParts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of an archive as rrdtool sees them. */
-@Timeout(1_200)
 class RrdArchiveTest {
     private static final String RRDTOOL = "/usr/bin/rrdtool";
     private static final String RRDCACHED = "/usr/bin/rrdcached";

@@ -19,13 +19,11 @@ import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * The kernel's cache is right after changes by any client or node. The clients are separate
  * processes, because the process that serves a mount must not access it.
  */
-@Timeout(1_200)
 class KernelCacheIT {
     private static final int STRESS_SECONDS = Integer.getInteger("coherence.seconds", 3);
 

@@ -19,10 +19,8 @@ import org.jpmxcfs.fuse.mount.kernel.protocol.Reply;
 import org.jpmxcfs.fuse.mount.ops.Errnos;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What is known of kernels by their version, compared with the running one. */
-@Timeout(1_200)
 class KernelVersionIT {
     private static final String NAME = "name";
 

@@ -8,10 +8,8 @@ import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Notices to a device that takes all of them. */
-@Timeout(1_200)
 class NotifierTest {
     private static final Name NAME = new Name(1, "name");
 

@@ -22,13 +22,11 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client that has files open while one process hands the mount over to the next. */
-@Timeout(1_200)
 class TakeOverIT {
     private static final int HANDOVERS = 20;
     private static final int COMPUTED = 5; // a file and four links

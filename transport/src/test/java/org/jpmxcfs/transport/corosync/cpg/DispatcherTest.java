@@ -18,10 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The thread of a connection and its callers, with a pipe in Corosync's place. */
-@Timeout(1_200)
 class DispatcherTest {
     private static final int FOR_EVER = -1; // so that an event which nobody is told of is seen
     private static final long SECONDS_MAX = 50;
