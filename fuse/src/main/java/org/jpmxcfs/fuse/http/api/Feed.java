@@ -194,10 +194,12 @@ final class Feed implements AutoCloseable {
     private void tellLog(List<Watcher> present) {
         List<LogLine> newest = context.log().apply(LINES);
         List<Watcher> behind = present.stream().filter(one -> !one.log.equals(newest)).toList();
+        Map<LogLine, String> texts = new LinkedHashMap<>();
         for (Watcher watcher : admitted(behind)) {
             for (int i = newest.size() - 1; i >= 0; i--) { // oldest first
                 if (!watcher.log.contains(newest.get(i))) {
-                    watcher.stream.send("log", null, LogLineJson.of(newest.get(i)).toString());
+                    texts.computeIfAbsent(newest.get(i), line -> LogLineJson.of(line).toString());
+                    watcher.stream.send("log", null, texts.get(newest.get(i)));
                 }
             }
             watcher.log = newest;
