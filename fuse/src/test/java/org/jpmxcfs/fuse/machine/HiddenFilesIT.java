@@ -12,9 +12,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("short")
+@Timeout(60)
 class HiddenFilesIT {
     private static final byte[] LONG = new byte[10 << 20];
     private static final byte[] COMMAND = "flush\n".getBytes();

@@ -30,10 +30,12 @@ import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.Sequencer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A mount whose writes wait, as they do in a cluster that has lost a node. */
+@Timeout(600)
 class WaitingChangesIT {
     private static final String WRITERS =
             "cd '%s' && for i in $(seq %d); do echo text >> $i & done; wait; cat * | sort | uniq -c";
