@@ -1,4 +1,4 @@
-# Rules for Prometheus, for a job with the name jpmxcfs. Each says what to do; docs/TROUBLESHOOTING.md says more.
+# Rules for Prometheus, for a job with the name jpmxcfs. Each says what to do; docs/emergency.md says more.
 groups:
   - name: jpmxcfs
     rules:

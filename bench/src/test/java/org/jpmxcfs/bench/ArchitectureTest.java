@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Checks the dependencies between modules and packages, as docs/ARCHITECTURE.md describes them, and
- * that each technology is used in one package only.
+ * Checks the dependencies between modules and packages, as docs/internals/architecture.md describes
+ * them, and that each technology is used in one package only.
  */
 class ArchitectureTest {
     private static final JavaClasses CLASSES =
@@ -60,7 +60,8 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(packages)
-                .because("move the class, or hand over a value instead; see docs/ARCHITECTURE.md")
+                .because(
+                        "move the class, or hand over a value instead; see docs/internals/architecture.md")
                 .check(CLASSES);
     }
 

@@ -10,7 +10,7 @@ import org.jpmxcfs.bench.simulation.ClusterScenario;
 /**
  * Known faults, each built in by changing one place of a source file. A new one names a program
  * that had it or a paper that warns of it, and the scenario in which it does harm; {@code
- * docs/GUARANTEES.md} lists it.
+ * docs/reference/guarantees.md} lists it.
  */
 enum SabotageKind {
     SHORTER_JOURNAL_ELECTED(

@@ -30,7 +30,7 @@ class SabotageTest {
                                         "| %s | %s | %d |"
                                                 .formatted(k.text(), k.knownFrom(), k.seedsMax()))
                         .toList();
-        List<String> page = Files.readAllLines(Path.of("../docs/GUARANTEES.md"));
+        List<String> page = Files.readAllLines(Path.of("../docs/reference/guarantees.md"));
 
         assertEquals(rows, page.stream().filter(rows::contains).toList());
     }

@@ -28,7 +28,7 @@ public enum DatabaseVerdict {
         UNRELATED
     }
 
-    /** The table of {@code docs/START.md}. */
+    /** The table of {@code docs/internals/start-up.md}. */
     static DatabaseVerdict of(Trace trace, Kind written, Continuation journal) {
         if (trace == Trace.UNTOUCHED) {
             return USABLE;

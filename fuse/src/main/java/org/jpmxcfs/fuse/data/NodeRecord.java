@@ -29,7 +29,7 @@ import org.jpmxcfs.log.util.UserException;
 
 /**
  * What a node is, and what it has not ended yet: the file {@code node.json}, see {@code
- * docs/START.md}.
+ * docs/internals/start-up.md}.
  *
  * <p>A command that makes something else of the node first writes its files under other names, then
  * replaces this one. The moves that bring the files to their places are part of it; after a crash,

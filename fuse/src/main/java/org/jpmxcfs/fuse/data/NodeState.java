@@ -4,7 +4,10 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.io.IOException;
 
-/** Whose order of changes a node follows; {@code docs/START.md} shows the steps between them. */
+/**
+ * Whose order of changes a node follows; {@code docs/internals/start-up.md} shows the steps between
+ * them.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = NodeState.Configured.class, name = "configured"),

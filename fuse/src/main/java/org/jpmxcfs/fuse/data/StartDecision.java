@@ -5,7 +5,8 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.StartFacts.Journal;
 
 /**
- * What a start does with what it finds: the table of {@code docs/START.md} as a pure function.
+ * What a start does with what it finds: the table of {@code docs/internals/start-up.md} as a pure
+ * function.
  *
  * @param summary what happens; for {@link Mode#REFUSED} the reason and the remedy
  * @param warnings what an administrator should know or do, a sentence each

@@ -100,7 +100,7 @@ class ClusterCommandTest {
         daemon.close();
     }
 
-    /** As RECOVERY.md says of a cluster of which only the witness is left. */
+    /** As docs/emergency.md says of a cluster of which only the witness is left. */
     @Test
     void shouldBeginAgainWithTheTreeOfTheOnlyMemberThatIsLeft() throws Exception {
         // given

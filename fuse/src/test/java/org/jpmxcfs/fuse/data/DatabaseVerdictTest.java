@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table "config.db is there" of docs/START.md. Letters stand for the journals below. */
+/**
+ * The table "config.db is there" of docs/internals/start-up.md. Letters stand for the journals
+ * below.
+ */
 class DatabaseVerdictTest {
     private static final String JOURNALS = "-NOAU"; // in the order of the enum
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A start is killed at each system call that changes files, in each case of docs/START.md. The next
- * start ends in the state that an undisturbed one reaches.
+ * A start is killed at each system call that changes files, in each case of
+ * docs/internals/start-up.md. The next start ends in the state that an undisturbed one reaches.
  *
  * <p>Of kills at the same call between the same files, which most cases share, every fourth is
  * followed up. {@code -Djpmxcfs.kill=all} follows up all, and also kills at each write, which takes

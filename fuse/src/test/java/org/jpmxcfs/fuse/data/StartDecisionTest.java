@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of docs/START.md, row by row, on the node {@code n1}. */
+/** The table of docs/internals/start-up.md, row by row, on the node {@code n1}. */
 class StartDecisionTest {
     /**
      * A file is written as {@code cluster/version/nodes}; {@code -} is none, and {@code ?} is one

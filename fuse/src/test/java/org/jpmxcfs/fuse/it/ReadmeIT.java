@@ -41,7 +41,13 @@ class ReadmeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/BACKUP.md", "docs/WEB.md", "docs/CHANGES.md"})
+    @ValueSource(
+            strings = {
+                "docs/guide/12-backup.md",
+                "docs/guide/14-web-ui.md",
+                "docs/guide/05-undo.md",
+                "docs/guide/06-git-and-check.md"
+            })
     void shouldRunEveryCommandOfThePage(String page) throws IOException {
         // given
         List<String> commands = commands(Path.of("..", page));

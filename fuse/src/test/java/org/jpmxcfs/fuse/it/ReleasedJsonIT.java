@@ -62,7 +62,7 @@ class ReleasedJsonIT {
         }
     }
 
-    /** WEB.md says which are alike. */
+    /** docs/guide/14-web-ui.md says which are alike. */
     @Test
     void shouldGiveTheSameFieldsByRouteAndCommand() throws Exception {
         int port = FreePort.next();

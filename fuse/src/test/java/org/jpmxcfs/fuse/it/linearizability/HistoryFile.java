@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Histories as text, so that programs of others can check them, too. {@code docs/HISTORIES.md}
- * describes the form and the rules.
+ * Histories as text, so that programs of others can check them, too. {@code
+ * docs/internals/linearizability.md} describes the form and the rules.
  */
 public final class HistoryFile {
     private static final Path DIRECTORY = Path.of("target/histories").toAbsolutePath();
