@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 
@@ -36,6 +39,29 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
 
     private static boolean isRemoved(byte[] content) {
         return content != null && RemovedContent.isIn(content);
+    }
+
+    /**
+     * The same difference without the values of {@link SecretSettings secret settings}. The line of
+     * a secret that has changed says so.
+     */
+    public FileDifference masked() {
+        byte[] maskedBefore = before == null ? null : SecretSettings.masked(before);
+        if (before == null || after == null) {
+            byte[] maskedAfter = after == null ? null : SecretSettings.masked(after);
+            return new FileDifference(pathBefore, maskedBefore, pathAfter, maskedAfter);
+        }
+        Set<String> old = Set.copyOf(List.of(Names.ofBytes(before).split("\n", -1)));
+        Set<String> oldMasked =
+                old.stream().map(SecretSettings::masked).collect(Collectors.toSet());
+        List<String> lines = new ArrayList<>();
+        for (String line : Names.ofBytes(after).split("\n", -1)) {
+            String masked = SecretSettings.masked(line);
+            boolean isChanged = !old.contains(line) && oldMasked.contains(masked);
+            lines.add(isChanged ? masked + " (changed)" : masked);
+        }
+        return new FileDifference(
+                pathBefore, maskedBefore, pathAfter, Names.toBytes(String.join("\n", lines)));
     }
 
     /** The lines in the format of {@code diff -u}; empty if there is no difference. */

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.FailedAttempts;
 import org.jpmxcfs.fuse.http.api.Authenticator;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,6 +127,27 @@ class AccessTest {
             assertFalse(reader.json(question).toString().contains(path), question);
         }
         assertEquals("a\n", reader.get("/api/v1/file?path=storage.cfg").body());
+    }
+
+    @Test
+    void shouldHideSecretSettingsFromReadOnlyTokens() throws Exception {
+        // given
+        node.files().replace("guest.conf", Names.toBytes("cipassword: made-up-1\ncores: 2\n"));
+        long first = node.login().json("/tree").get("index").asLong();
+        node.files().replace("guest.conf", Names.toBytes("cipassword: made-up-2\ncores: 2\n"));
+        ServedNode.Client reader = node.token("reader", true);
+        ServedNode.Client writer = node.token("writer", false);
+
+        // then
+        String compare = "/api/v1/compare?from=" + first;
+        for (String asked : List.of("/api/v1/file?", "/api/v1/file?at=" + first, compare)) {
+            assertTrue(writer.get(asked + "&path=guest.conf").body().contains("made-up"), asked);
+            String answer = reader.get(asked + "&path=guest.conf").body();
+            assertTrue(answer.contains("cipassword: **********"), answer);
+            assertFalse(answer.contains("made-up"), answer);
+        }
+        String difference = reader.get(compare).body();
+        assertTrue(difference.contains("+cipassword: ********** (changed)"), difference);
     }
 
     /** A client watches all changes, and then it is no longer allowed to. */

@@ -33,6 +33,7 @@ import org.jpmxcfs.fuse.history.EditContents;
 import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.EditSearch;
 import org.jpmxcfs.fuse.history.FastExport;
+import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.GitStream;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
@@ -290,7 +291,8 @@ public final class HistoryCommand extends PrintingCommand {
                     if (isHidden.test(change.path()) || isHidden.test(change.place())) {
                         out.println("(secret; --with-private shows it)");
                     } else {
-                        file.unified().stream().map(terminal::diffLine).forEach(out::println);
+                        FileDifference shown = withPrivate ? file : file.masked();
+                        shown.unified().stream().map(terminal::diffLine).forEach(out::println);
                     }
                     out.println();
                 });

@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.http.WebRequest;
 import org.jpmxcfs.fuse.http.access.WebUser;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -58,6 +60,16 @@ record ApiRequest(WebRequest web, WebUser caller) {
 
     boolean maySee(PathChange change) {
         return maySee(change.path()) && (change.target() == null || maySee(change.target()));
+    }
+
+    /** A content as this user may see it. */
+    byte[] visible(byte[] content) {
+        return caller.isReadOnly() ? SecretSettings.masked(content) : content;
+    }
+
+    /** A difference as this user may see it. */
+    FileDifference visible(FileDifference file) {
+        return caller.isReadOnly() ? file.masked() : file;
     }
 
     /** Notes in the log that this user reads a path, if that is a secret. */

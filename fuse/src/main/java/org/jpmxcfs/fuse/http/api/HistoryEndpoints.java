@@ -130,7 +130,7 @@ record HistoryEndpoints(
         ObjectNode answer = ApiJson.object().put("from", compared.from()).put("to", compared.to());
         ArrayNode shown = answer.putArray("files");
         DifferenceJson json = new DifferenceJson(path);
-        files.stream().limit(FILES_MAX).forEach(file -> shown.add(json.of(file)));
+        files.stream().limit(FILES_MAX).forEach(file -> shown.add(json.of(request.visible(file))));
         long further = compared.further().stream().filter(request::maySee).count();
         return ApiJson.answer(answer.put("more", files.size() - shown.size() + further));
     }

@@ -131,7 +131,7 @@ record TreeEndpoints(ApiContext context, KeptHistory history, GuestNames names) 
         Optional<Moment> at = request.moment("at");
         request.logReading(path);
         return at.isEmpty()
-                ? content(context.tree().get(), path)
+                ? content(request, context.tree().get(), path)
                 : history.queryAt(at.get(), then -> content(request, then, path));
     }
 
@@ -139,10 +139,10 @@ record TreeEndpoints(ApiContext context, KeptHistory history, GuestNames names) 
             throws IOException {
         String name = then.nameOf(path);
         request.path(Names.toText(name)); // it may have been private under that name
-        return content(then.tree(), name);
+        return content(request, then.tree(), name);
     }
 
-    private static WebResponse content(Tree tree, String path) throws Problem {
+    private static WebResponse content(ApiRequest request, Tree tree, String path) throws Problem {
         Attributes entry = tree.find(path);
         if (entry == null) {
             throw absent(path);
@@ -153,9 +153,9 @@ record TreeEndpoints(ApiContext context, KeptHistory history, GuestNames names) 
         }
         Content content = tree.content(entry.inode());
         if (content == null) {
-            return content(tree, path); // it was just replaced or deleted
+            return content(request, tree, path); // it was just replaced or deleted
         }
-        byte[] bytes = content.toBytes();
+        byte[] bytes = request.visible(content.toBytes());
         String type =
                 Names.isText(bytes) ? "text/plain; charset=utf-8" : "application/octet-stream";
         return WebResponse.of(200, type, bytes).with("etag", "\"" + entry.version() + "\"");
