@@ -311,18 +311,23 @@ choose_tests() {
     [[ $tests == whole ]] || for_maven=(-Dit.groups=short -Dsimulation.seeds=200 "${for_maven[@]}")
 }
 
-# Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it. In
-# continuous integration it runs once more, which tells a race from a defect.
+# Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it
+# does not run again. All random tests get one seed.
 run_tests() {
-    local log=$root/target/test.log status=0
-    [[ ${CI:-} != true ]] || set -- -Dsurefire.rerunFailingTestsCount=1 -Dfailsafe.rerunFailingTestsCount=1 "$@"
+    local log=$root/target/test.log status=0 seed=$RANDOM$RANDOM$RANDOM
+    if [[ " $* " =~ \ -Dseed=([^ ]*) ]]; then
+        seed=${BASH_REMATCH[1]}
+    else
+        seed=$((10#$seed))
+        set -- -Dseed="$seed" "$@"
+    fi
     mkdir -p "$root/target" && : >"$log"
     ((EUID == 0)) || say "not root: the tests that mount a file system cannot run"
     [[ $tests == whole ]] || say "this is the short suite; 'fuse/bin/jpmxcfs test --all' runs the whole one"
-    say "running the tests with Maven and Java $java_version; the whole output goes to $log"
+    say "running the tests with Maven, Java $java_version and -Dseed=$seed; the whole output goes to $log"
     run_maven verify --threads=2 --fail-at-end -Dmaven.test.failure.ignore=true "$@" | show_tests "$log" || status=$?
     give_to_owner
-    summarize_tests "$log" "$status"
+    summarize_tests "$log" "$status" "$seed"
 }
 
 # Prints Surefire's lines as they come, and where Maven is.
@@ -336,36 +341,28 @@ show_tests() {
     done
 }
 
-# Says how it ended; fails where a test failed, or where Maven did with the status $2.
+# Says how it ended; fails where a test failed, or where Maven did with the status $2. $3 is the seed.
 summarize_tests() {
-    local line run=0 failed=0 skipped=0 names=() absent=() first='' unstable=()
+    local line run=0 failed=0 skipped=0 names=() absent=()
     while IFS= read -r line; do
-        if [[ $line =~ Tests\ run:\ ([0-9]+),\ Failures:\ ([0-9]+),\ Errors:\ ([0-9]+),\ Skipped:\ ([0-9]+)(,\ Flakes:.*)?$ ]]; then
+        if [[ $line =~ Tests\ run:\ ([0-9]+),\ Failures:\ ([0-9]+),\ Errors:\ ([0-9]+),\ Skipped:\ ([0-9]+)$ ]]; then
             run=$((run + BASH_REMATCH[1]))
             failed=$((failed + BASH_REMATCH[2] + BASH_REMATCH[3]))
             skipped=$((skipped + BASH_REMATCH[4]))
         elif [[ $line =~ ^\[(ERROR|WARNING)\]\ Tests\ run:.*Skipped:\ [1-9].*\ (in|--\ in)\ (.+)$ ]]; then
             absent+=("tests of ${BASH_REMATCH[3]##*.}")
-        elif [[ $line =~ ^\[ERROR\]\ +(Run\ 2:\ )?([A-Za-z]+(Test|IT)[.:>].*) ]]; then
-            names+=("${BASH_REMATCH[2]:0:400}")
-        elif [[ $line =~ ^\[ERROR\]\ +Run\ 1:\ (.*) ]]; then
-            first=${BASH_REMATCH[1]:0:400}
-        elif [[ $line =~ ^\[INFO\]\ +Run\ 2:\ PASS ]]; then
-            unstable+=("$first")
+        elif [[ $line =~ ^\[ERROR\]\ +([A-Za-z]+(Test|IT)[.:>].*) ]]; then
+            names+=("${BASH_REMATCH[1]:0:400}")
         elif [[ $line =~ ^\[INFO\]\ (jpmxcfs.*[a-z])\ \.+\ SKIPPED ]]; then
             absent+=("the module ${BASH_REMATCH[1]}")
         fi
     done <"$1"
     ((${#absent[@]} == 0)) || say "did not run, or not wholly:$(printf ' %s,' "${absent[@]}" | sed 's/,$//')"
-    if ((${#unstable[@]} > 0)); then
-        say "failed, and passed when run again; find the race:"
-        printf '  %s\n' "${unstable[@]}" >&2
-    fi
     if ((failed == 0 && $2 == 0)); then
         say "all $run tests passed ($skipped skipped) in $SECONDS s"
         return 0
     fi
-    say "FAILED after $SECONDS s: $failed of $run tests; the whole output is in $1"
+    say "FAILED after $SECONDS s: $failed of $run tests, with -Dseed=$3; the whole output is in $1"
     ((${#names[@]} == 0)) || printf '  %s\n' "${names[@]}" | sort -u >&2
     (($2 == 0)) || say "Maven itself failed with status $2: the first lines that begin with [ERROR] say why"
     return 1

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +91,7 @@ class FileDifferenceTest {
     @Test
     void shouldWritePatchesThatPatchAccepts() throws Exception {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 20; i++) {
             byte[] before = randomLines(random);

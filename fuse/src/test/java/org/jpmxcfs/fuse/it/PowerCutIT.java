@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class PowerCutIT {
     /** The failure itself, and what comes after it. */
     private static final Set<String> READ_ONLY = Set.of("Input/output error", "Permission denied");
 
-    private final long seed = Long.getLong("power.seed", System.nanoTime());
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     private final List<PowerCutClient> clients = new ArrayList<>();
     private PowerCutRewriter rewriter;
@@ -73,7 +74,7 @@ class PowerCutIT {
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldHoldWhatWasPromisedWhenThePowerFails() throws Exception {
-        System.out.println("PowerCutIT: repeat with -Dit.test=PowerCutIT -Dpower.seed=" + seed);
+        System.out.println("PowerCutIT: repeat with -Dit.test=PowerCutIT -Dseed=" + seed);
         // given
         boot("always");
         for (PowerCutClient client : clients) {

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it;
 
 import java.time.Duration;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,11 +19,11 @@ class TortureIT {
     @Timeout(1_800)
     void shouldHoldEveryAcknowledgedChangeWhenKilledAtAnyInstant() throws Exception {
         // given
-        long seed = Long.getLong("torture.seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println(
                 "TortureIT: repeat with -Dit.test="
                         + getClass().getSimpleName()
-                        + " -Dtorture.seed="
+                        + " -Dseed="
                         + seed);
         try (Torture torture =
                 new Torture(Daemon.of(getClass()).with("--binding", binding()), seed)) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.Test;
 
@@ -88,7 +89,7 @@ class SectionFileTest {
 
     @Test
     void shouldKeepAnyTextAndAllOtherSections() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         String[] parts = {
             "dir: a",

@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.zip.Deflater;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -36,7 +37,7 @@ class DeltaCodingTest {
 
     @Test
     void shouldRestoreAnyBytes() {
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         boolean isAnyCoded = false;
         for (int round = 0; round < 500; round++) {

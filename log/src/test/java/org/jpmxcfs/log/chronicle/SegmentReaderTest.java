@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -35,7 +36,7 @@ class SegmentReaderTest {
 
     @Test
     void shouldEndWithTheEntriesThatCountWhateverTheWriterTruncates() throws Exception {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
         JournalConfig config =
                 JournalConfig.of(directory, "boot").withSegments(3_600_000, 256 << 10);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.RandomEntries;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class TwoProcessesTest {
 
     @Test
     void shouldKeepEveryToldEntryWhenTheWriterIsKilled() throws Exception {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
         for (int kill = 1; kill <= KILLS; kill++) {
             // given

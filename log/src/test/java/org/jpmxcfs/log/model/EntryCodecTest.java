@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Test;
 
 class EntryCodecTest {
@@ -17,7 +18,7 @@ class EntryCodecTest {
 
     @Test
     void shouldReadBackEntriesOfEveryKind() throws Exception {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         RandomEntries entries = new RandomEntries(new SplittableRandom(seed));
         for (int i = 1; i <= 5000; i++) {
             // given
@@ -198,7 +199,7 @@ class EntryCodecTest {
     @Test
     void shouldGiveAValueOrARefusalForAnyBytes() {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         MutationCodecFuzz fuzz = new MutationCodecFuzz(seed);
         // when
         try {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -86,7 +87,7 @@ class HistoryIndexTest {
     @Test
     void shouldAgreeWithTheEntries() throws IOException {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         indexing = indexer(2 + random.nextInt(20));
         write(random, 500);
@@ -139,7 +140,7 @@ class HistoryIndexTest {
     @Test
     void shouldAgreeOnceTheBaseHasPassedATransfer() throws IOException {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         indexing = indexer(2 + random.nextInt(20));
         write(random, 200);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Test;
 
 class TimeSearchTest {
@@ -116,7 +117,7 @@ class TimeSearchTest {
 
     @Test
     void shouldFindTheStateOfATimeWhateverOneClockOfThreeSays() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         for (int run = 0; run < 2_000; run++) {
             // given

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
@@ -170,7 +171,7 @@ class TimelineTest {
     @Test
     void shouldRebuildEveryRowAfterMutationsOfEveryKind() throws Exception {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Path live = dir.resolve("live.db");
         Path rebuilt = dir.resolve("rebuilt.db");
         String digest = live(seed, live, MUTATIONS);
@@ -197,7 +198,7 @@ class TimelineTest {
     @Test
     void shouldRebuildFromABaseAndTheEntriesAfterIt() throws Exception {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Path base = dir.resolve("base.db");
         Path live = dir.resolve("live.db");
         live(seed, live, MUTATIONS / 20);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.sqlite.CommitReader.Commit;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class CommitReaderTest {
 
     @Test
     void shouldFindEachChangeOnceAlsoOverCheckpoints() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         Path file = directory.resolve("config.db");
         List<PeerDatabase.Change> expected = new ArrayList<>();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Limits;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class ContentTest {
     @RepeatedTest(20)
     void shouldNeverChangeWhileLaterContentsAreMadeFromIt() {
         // given
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         Content content = Content.EMPTY;
         byte[] expected = {};

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.views.Guest;
@@ -18,7 +19,7 @@ class NaiveTwinTest {
     private static final int STEPS = 4000;
 
     static long[] seeds() {
-        return new long[] {1, 2, 3, 4, new Random().nextLong()};
+        return new long[] {1, 2, 3, 4, TestSeed.get()};
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
@@ -208,7 +209,7 @@ class TransferTest {
 
     @Test
     void shouldServeAndStoreTheSameWhateverWasPending() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         for (int round = 0; round < 60; round++) {
             // given: two trees of the same beginnings, parts of them stored, a store that may fail
             Random random = new Random(seed + round);

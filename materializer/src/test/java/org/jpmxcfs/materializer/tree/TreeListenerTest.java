@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +51,7 @@ class TreeListenerTest {
     @Test
     void shouldReportEveryVisibleChange() {
         // given
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         Tree tree = new FakeStore().load(0);
         Mirror mirror = new Mirror();

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.Client.Access;
@@ -20,7 +21,7 @@ class RequestFuzzTest {
     private static final int ROUNDS = 200_000;
     private static final Client ROOT = new Client(0, 1, Access.READ_WRITE);
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
 
     private final LogOutbox outbox = new LogOutbox(new RecordingSequencer());

@@ -19,15 +19,16 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.Test;
 
-/** Random frames there and back, and random bytes. {@code -Dfuzz.seed=S} repeats a run. */
+/** Random frames there and back, and random bytes. {@code -Dseed=S} repeats a run. */
 class FrameFuzzTest {
-    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;
     private static final int BODY = FrameCodec.LENGTH_BYTES + FrameCodec.FRAME_BYTES_MIN;
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Two nodes that stay linked, whatever comes in from the network. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HostilePeerTest {
-    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
 
     private final TestCluster cluster = new TestCluster();
     private final LinkIdentity seven = cluster.identity(7);

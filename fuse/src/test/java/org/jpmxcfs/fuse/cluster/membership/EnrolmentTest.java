@@ -31,6 +31,7 @@ import org.jpmxcfs.fuse.data.files.Leaderless;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
@@ -342,7 +343,7 @@ class EnrolmentTest {
     @Test
     void shouldAnswerAnyBytesWithARefusal() throws Exception {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random bytes = new Random(seed);
         byte[] good =
                 StatusJson.bytes(

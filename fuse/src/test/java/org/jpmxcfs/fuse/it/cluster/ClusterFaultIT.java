@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.linearizability.HistoryFile;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,14 +41,14 @@ class ClusterFaultIT {
     /** A call ends within 5 s; a machine under test may be slow. */
     private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-    private final long seed = Long.getLong("cluster.seed", System.nanoTime());
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     @AutoClose private Cluster cluster;
     private Load load;
 
     @BeforeAll
     void prepare() throws IOException {
-        System.out.println("ClusterFaultIT: -Dcluster.seed=" + seed);
+        System.out.println("ClusterFaultIT: -Dseed=" + seed);
         cluster = Cluster.of(ClusterFaultIT.class, 3, JAVA_OPTIONS);
     }
 

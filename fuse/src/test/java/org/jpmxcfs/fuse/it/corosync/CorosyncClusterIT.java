@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.cluster.Recorder;
 import org.jpmxcfs.fuse.it.cluster.Recording;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -359,7 +360,7 @@ class CorosyncClusterIT {
         patiently(() -> Files.createDirectories(cluster.node(1).path(Recorder.LOCKS)));
         cluster.awaitEqual();
         CorosyncNode dying = cluster.node(4);
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         try (Recording recording = new Recording(CorosyncClusterIT.class, new Random(seed))) {
             for (int id = 1; id <= COUNT; id++) {
                 recording.start(id, cluster.node(id)::path);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,7 @@ class MixedClusterIT {
     void shouldKeepOneTreeWithPeersWhoeverChangesIt(int ownCount) throws Exception {
         try (MixedCluster cluster = MixedCluster.of(MixedClusterIT.class, COUNT, ownCount)) {
             // given
-            long seed = new Random().nextLong();
+            long seed = TestSeed.get();
             List<RandomChanges> writers = new ArrayList<>();
             for (GroupNode node : cluster.nodes()) {
                 Random random = new Random(seed + writers.size());

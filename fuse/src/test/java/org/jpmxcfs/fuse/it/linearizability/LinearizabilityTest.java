@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.it.linearizability.Action.Look;
 import org.jpmxcfs.fuse.it.linearizability.Action.Remove;
 import org.jpmxcfs.fuse.it.linearizability.Action.Rename;
 import org.jpmxcfs.fuse.it.linearizability.Action.Resize;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -246,9 +247,9 @@ class LinearizabilityTest {
         assertTrue(found.isPresent(), "seed " + seed);
     }
 
-    /** A fresh one, which is printed; {@code -Dlinearizability.seed=S} chooses another. */
+    /** A fresh one, which is printed; {@code -Dseed=S} chooses another. */
     private static long seed() {
-        long seed = Long.getLong("linearizability.seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("linearizability, seed " + seed);
         return seed;
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.Workplace;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,8 @@ class ClusterCoherenceIT {
     @Test
     void shouldShowNothingStaleTornOrLostOnTwoNodes() throws Exception {
         // given
-        long seed = Long.getLong("coherence.seed", System.nanoTime());
-        System.out.println("ClusterCoherenceIT: repeat with -Dcoherence.seed=" + seed);
+        long seed = TestSeed.get();
+        System.out.println("ClusterCoherenceIT: repeat with -Dseed=" + seed);
 
         // when
         Map<String, Long> counts = ClusterCoherence.run(place, STRESS_SECONDS, seed);

@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.Workplace;
 import org.jpmxcfs.fuse.mount.ChangeScope;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
@@ -342,8 +343,8 @@ class KernelCacheIT {
     @Test
     void shouldShowNothingStaleTornOrLostInAStormOfChanges() throws Exception {
         // given
-        long seed = Long.getLong("coherence.seed", System.nanoTime());
-        System.out.println("KernelCacheIT: repeat with -Dcoherence.seed=" + seed);
+        long seed = TestSeed.get();
+        System.out.println("KernelCacheIT: repeat with -Dseed=" + seed);
 
         // when
         Map<String, Long> counts =

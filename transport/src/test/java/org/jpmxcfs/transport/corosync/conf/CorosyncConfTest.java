@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Member;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -291,7 +292,7 @@ class CorosyncConfTest {
     @Test
     void shouldRefuseOrKeepAnyChange() throws Exception {
         // given
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         byte[] rich = RICH.getBytes(StandardCharsets.ISO_8859_1);
         String places = "{}:#\n\r\t 09aZ\0\u00ff";

@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.corosync.wire.LogRing;
 import org.jpmxcfs.transport.corosync.wire.WireLogLine;
 import org.junit.jupiter.api.Test;
 
 class SharedLogTest {
-    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
 
     private final RandomGenerator random = new SplittableRandom(SEED);
 

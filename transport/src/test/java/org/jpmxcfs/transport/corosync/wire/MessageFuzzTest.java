@@ -12,13 +12,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.transport.corosync.Recording;
 import org.junit.jupiter.api.Test;
 
-/** Recorded messages, mutilated: a value or a refusal. {@code -Dfuzz.seed=S} repeats a run. */
+/** Recorded messages, mutilated: a value or a refusal. {@code -Dseed=S} repeats a run. */
 class MessageFuzzTest {
-    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 40_000;
     private static final int LARGEST = 8 << 10;
 

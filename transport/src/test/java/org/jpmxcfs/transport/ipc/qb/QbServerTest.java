@@ -25,6 +25,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.Authors;
@@ -322,7 +323,7 @@ class QbServerTest {
 
     @Test
     void shouldAnswerWhenMessagesAreRandom() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             byte[] body = new byte[random.nextInt(700)];

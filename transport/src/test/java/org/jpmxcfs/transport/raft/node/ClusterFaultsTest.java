@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.Durability;
@@ -29,7 +30,7 @@ class ClusterFaultsTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void shouldLoseNothingAcknowledgedWhenNodesDie(int count) throws Exception {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("kills of " + count + " nodes, seed " + seed);
         Random random = new Random(seed);
         try (TestCluster cluster = TestCluster.started(directory, count)) {

@@ -14,15 +14,16 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.RandomEntries;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.junit.jupiter.api.Test;
 
-/** Random messages there and back, and random bytes. {@code -Dfuzz.seed=S} repeats a run. */
+/** Random messages there and back, and random bytes. {@code -Dseed=S} repeats a run. */
 class MessageCodecFuzzTest {
-    private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;
     private static final int KINDS = 11;
 

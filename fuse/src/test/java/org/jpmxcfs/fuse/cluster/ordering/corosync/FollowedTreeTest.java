@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.transport.corosync.sync.MemoryTree;
@@ -78,7 +79,7 @@ class FollowedTreeTest {
     @Test
     void shouldBecomeWhatThatOfPmxcfsBecomes() {
         // given
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
 
         // when

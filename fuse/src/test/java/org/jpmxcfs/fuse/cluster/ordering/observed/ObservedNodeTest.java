@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.PeerDatabase;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -70,7 +71,7 @@ class ObservedNodeTest {
 
     @Test
     void shouldRecordEveryChangeAsOneEntry() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         long before = node.lastIndex();
         for (int i = 0; i < CHANGES; i++) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.jpmxcfs.fuse.mount.kernel.protocol.FuseRequest.Verdict;
+import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -151,7 +152,7 @@ class FuseRequestTest {
     @Test
     void shouldGiveAVerdictOnAnyBytes() throws IOException {
         // given
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         List<Recorded> recorded = recorded();
 
