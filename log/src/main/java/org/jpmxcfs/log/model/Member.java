@@ -12,13 +12,24 @@ package org.jpmxcfs.log.model;
  */
 public record Member(int id, String name, String address, int port, boolean voter, Kind kind) {
     /** What a member is there for. All of them store every change. */
-    public enum Kind {
+    public enum Kind implements Coded {
         /** Serves a mount to Proxmox, and votes. */
-        NODE,
+        NODE(0),
         /** Votes, so that two nodes survive the loss of one. Leads only until a node can. */
-        WITNESS,
+        WITNESS(1),
         /** Never votes, so that no change waits for it. */
-        STANDBY
+        STANDBY(2);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
     }
 
     public Member {

@@ -20,6 +20,8 @@ public sealed interface Mutation
                 Mutation.VerificationAsked,
                 Transfer {
 
+    MutationKind kind();
+
     /** The file or directory that it changes; null unless it is exactly one. */
     default Location at() {
         return null;
@@ -47,11 +49,25 @@ public sealed interface Mutation
         return this; // it addresses none, or its rows have inodes of their own
     }
 
-    record Create(Location at) implements Mutation {}
+    record Create(Location at) implements Mutation {
+        @Override
+        public MutationKind kind() {
+            return MutationKind.CREATE;
+        }
+    }
 
-    record MakeDirectory(Location at) implements Mutation {}
+    record MakeDirectory(Location at) implements Mutation {
+        @Override
+        public MutationKind kind() {
+            return MutationKind.MAKE_DIRECTORY;
+        }
+    }
 
-    /** Writes bytes into an existing file, filling a gap before them with zeros. */
+    /**
+     * Writes bytes into an existing file, filling a gap before them with zeros.
+     *
+     * @param data not copied: the tree keeps this array as the content, so it must not be reused
+     */
     record Write(Location at, long offset, byte[] data) implements Mutation {
         public Write {
             Limits.requireRange("offset", offset, Long.MAX_VALUE);
@@ -69,6 +85,11 @@ public sealed interface Mutation
         public int hashCode() {
             return 31 * (31 * at.hashCode() + Long.hashCode(offset)) + Arrays.hashCode(data);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.WRITE;
+        }
     }
 
     /** Sets the size of an existing file, cutting it or filling it up with zeros. */
@@ -76,17 +97,37 @@ public sealed interface Mutation
         public Truncate {
             Limits.requireRange("size", size, Long.MAX_VALUE);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.TRUNCATE;
+        }
     }
 
     /** Gives a file or directory another name or parent, replacing a file or an empty directory. */
-    record Rename(Location from, Location to) implements Mutation {}
+    record Rename(Location from, Location to) implements Mutation {
+        @Override
+        public MutationKind kind() {
+            return MutationKind.RENAME;
+        }
+    }
 
-    record Delete(Location at) implements Mutation {}
+    record Delete(Location at) implements Mutation {
+        @Override
+        public MutationKind kind() {
+            return MutationKind.DELETE;
+        }
+    }
 
     /** Sets the time, in seconds, unsigned 32 bit. On a lock directory, renews the lock. */
     record SetMtime(Location at, long mtime) implements Mutation {
         public SetMtime {
             Limits.requireRange("mtime", mtime, Limits.U32_MAX);
+        }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.SET_MTIME;
         }
     }
 
@@ -109,6 +150,11 @@ public sealed interface Mutation
         public int hashCode() {
             return 31 * at.hashCode() + Arrays.hashCode(checksum);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.UNLOCK;
+        }
     }
 
     /**
@@ -124,10 +170,20 @@ public sealed interface Mutation
             Limits.requireRange("tag length", tag.length(), Limits.LOG_NAME_BYTES_MAX);
             Limits.requireRange("text length", text.length(), Limits.LOG_TEXT_BYTES_MAX);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.LOG_MESSAGE;
+        }
     }
 
     /** Starts a leader's term without any change of the tree (Ongaro 2014, 6.4). */
-    record TermOpened() implements Mutation {}
+    record TermOpened() implements Mutation {
+        @Override
+        public MutationKind kind() {
+            return MutationKind.TERM_OPENED;
+        }
+    }
 
     /**
      * Sets all members of the cluster, each id once. It takes effect once it is in a node's journal
@@ -138,8 +194,18 @@ public sealed interface Mutation
             Limits.requireRange("member count", members.size(), Limits.MEMBERS_MAX);
             members = List.copyOf(members);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.MEMBERS_CHANGED;
+        }
     }
 
     /** Asks every node for the digest of its state as of this entry. Changes nothing. */
-    record VerificationAsked() implements Mutation {}
+    record VerificationAsked() implements Mutation {
+        @Override
+        public MutationKind kind() {
+            return MutationKind.VERIFICATION_ASKED;
+        }
+    }
 }

@@ -23,121 +23,84 @@ public final class MutationCodec {
      */
     public static final int VERSION = 4;
 
-    private static final int VERSION_WITH_VERIFICATION = 3;
-
     public static final int VERSION_WITH_WITNESSES = 4;
 
-    private static final byte CREATE = 1;
-    private static final byte MAKE_DIRECTORY = 2;
-    private static final byte WRITE = 3;
-    private static final byte TRUNCATE = 4;
-    private static final byte RENAME = 5;
-    private static final byte DELETE = 6;
-    private static final byte SET_MTIME = 7;
-    private static final byte UNLOCK = 8;
-    private static final byte LOG_MESSAGE = 9;
-    private static final byte TERM_OPENED = 10;
-    private static final byte MEMBERS_CHANGED = 11;
-    private static final byte TRANSFER_BEGUN = 12;
-    private static final byte ROW = 13;
-    private static final byte DROPPED = 14;
-    private static final byte TRANSFER_COMMITTED = 15;
-    private static final byte COMMON_VERSION = 16;
-    private static final byte VERIFICATION_ASKED = 17;
     private static final byte MEMBERS_OF_KINDS_CHANGED = 18; // not only nodes
 
     // Types of rows, as in the database of pmxcfs.
     private static final byte DIRECTORY = 4;
     private static final byte FILE = 8;
 
-    private static final Member.Kind[] KINDS = Member.Kind.values();
-
-    /** The kinds by their numbers, from 1 on. */
-    private static final List<Class<? extends Mutation>> TYPES =
-            List.of(
-                    Mutation.Create.class,
-                    Mutation.MakeDirectory.class,
-                    Mutation.Write.class,
-                    Mutation.Truncate.class,
-                    Mutation.Rename.class,
-                    Mutation.Delete.class,
-                    Mutation.SetMtime.class,
-                    Mutation.Unlock.class,
-                    Mutation.LogMessage.class,
-                    Mutation.TermOpened.class,
-                    Mutation.MembersChanged.class,
-                    Transfer.Begun.class,
-                    Transfer.Row.class,
-                    Transfer.Dropped.class,
-                    Transfer.Committed.class,
-                    Transfer.CommonVersion.class,
-                    Mutation.VerificationAsked.class);
+    private static final MutationKind[] KINDS = MutationKind.values();
 
     private MutationCodec() {}
-
-    /** The number of a mutation's kind, the same for all members whatever they are there for. */
-    public static int kindOf(Mutation mutation) {
-        return TYPES.indexOf(mutation.getClass()) + 1;
-    }
 
     // --- encoding -------------------------------------------------------------------------------
 
     /** Writes it at the position of {@code target}, whose byte order becomes little-endian. */
     public static void encode(Mutation mutation, ByteBuffer target) {
-        byte kind =
-                mutation instanceof Mutation.MembersChanged changed
-                        ? kindOf(changed.members())
-                        : (byte) kindOf(mutation);
-        target.order(ByteOrder.LITTLE_ENDIAN).put(versionOf(kind)).put(kind);
+        target.order(ByteOrder.LITTLE_ENDIAN).put(versionOf(mutation)).put(codeOf(mutation));
         if (mutation.at() != null) {
             put(mutation.at(), target);
         }
-        if (mutation instanceof Mutation.Write write) {
-            target.putLong(write.offset());
-            putFile(write.data(), target);
-        } else if (mutation instanceof Mutation.Truncate truncate) {
-            target.putLong(truncate.size());
-        } else if (mutation instanceof Mutation.Rename rename) {
-            put(rename.from(), target);
-            put(rename.to(), target);
-        } else if (mutation instanceof Mutation.SetMtime set) {
-            target.putInt((int) set.mtime());
-        } else if (mutation instanceof Mutation.Unlock unlock) {
-            target.put(unlock.checksum());
-        } else if (mutation instanceof Mutation.LogMessage message) {
-            target.put((byte) message.priority()).putInt(message.pid());
-            put(message.node(), target);
-            put(message.user(), target);
-            put(message.tag(), target);
-            put(message.text(), target);
-        } else if (mutation instanceof Mutation.MembersChanged changed) {
-            encodeMembers(changed.members(), target);
-        } else if (mutation instanceof Transfer part) {
-            encodePart(part, target);
-        }
+        putFields(mutation, target);
     }
 
-    private static void encodePart(Transfer mutation, ByteBuffer target) {
-        if (mutation instanceof Transfer.Begun begun) {
-            target.put((byte) begun.source().ordinal());
-            target.putInt(begun.node()).putLong(begun.version());
-            put(begun.reason(), target);
-        } else if (mutation instanceof Transfer.CommonVersion common) {
-            target.putLong(common.version());
-        } else if (mutation instanceof Transfer.Row row) {
-            target.putLong(row.inode()).putLong(row.parent()).putLong(row.version());
-            target.putInt(row.writer()).putInt((int) row.mtime());
-            target.put(row.directory() ? DIRECTORY : FILE);
-            put(row.name(), target);
-            putFile(row.data(), target);
-        } else if (mutation instanceof Transfer.Dropped dropped) {
-            target.putInt(dropped.inodes().length);
-            for (long inode : dropped.inodes()) {
-                target.putLong(inode);
+    /**
+     * Writes what follows the location. It returns the target, so that the switch is exhaustive.
+     */
+    private static ByteBuffer putFields(Mutation mutation, ByteBuffer target) {
+        return switch (mutation.kind()) {
+            case CREATE, MAKE_DIRECTORY, DELETE, TERM_OPENED, VERIFICATION_ASKED -> target;
+            case WRITE -> {
+                Mutation.Write write = (Mutation.Write) mutation;
+                yield putFile(write.data(), target.putLong(write.offset()));
             }
-        } else if (mutation instanceof Transfer.Committed committed) {
-            target.put(committed.digest());
-        }
+            case TRUNCATE -> target.putLong(((Mutation.Truncate) mutation).size());
+            case RENAME -> {
+                Mutation.Rename rename = (Mutation.Rename) mutation;
+                put(rename.from(), target);
+                yield put(rename.to(), target);
+            }
+            case SET_MTIME -> target.putInt((int) ((Mutation.SetMtime) mutation).mtime());
+            case UNLOCK -> target.put(((Mutation.Unlock) mutation).checksum());
+            case LOG_MESSAGE -> {
+                Mutation.LogMessage message = (Mutation.LogMessage) mutation;
+                target.put((byte) message.priority()).putInt(message.pid());
+                put(message.node(), target);
+                put(message.user(), target);
+                put(message.tag(), target);
+                yield put(message.text(), target);
+            }
+            case MEMBERS_CHANGED -> {
+                encodeMembers(((Mutation.MembersChanged) mutation).members(), target);
+                yield target;
+            }
+            case TRANSFER_BEGUN -> {
+                Transfer.Begun begun = (Transfer.Begun) mutation;
+                target.put((byte) begun.source().code());
+                target.putInt(begun.node()).putLong(begun.version());
+                yield put(begun.reason(), target);
+            }
+            case COMMON_VERSION -> target.putLong(((Transfer.CommonVersion) mutation).version());
+            case ROW -> {
+                Transfer.Row row = (Transfer.Row) mutation;
+                target.putLong(row.inode()).putLong(row.parent()).putLong(row.version());
+                target.putInt(row.writer()).putInt((int) row.mtime());
+                target.put(row.directory() ? DIRECTORY : FILE);
+                put(row.name(), target);
+                yield putFile(row.data(), target);
+            }
+            case DROPPED -> {
+                long[] inodes = ((Transfer.Dropped) mutation).inodes();
+                target.putInt(inodes.length);
+                for (long inode : inodes) {
+                    target.putLong(inode);
+                }
+                yield target;
+            }
+            case TRANSFER_COMMITTED -> target.put(((Transfer.Committed) mutation).digest());
+        };
     }
 
     public static void encodeMembers(List<Member> members, ByteBuffer target) {
@@ -150,21 +113,22 @@ public final class MutationCodec {
         }
     }
 
-    private static void putFile(byte[] data, ByteBuffer target) {
+    private static ByteBuffer putFile(byte[] data, ByteBuffer target) {
         if (data.length > Limits.FILE_BYTES_MAX) {
             throw new IllegalArgumentException("write of " + data.length + " bytes");
         }
-        target.putInt(data.length).put(data);
+        return target.putInt(data.length).put(data);
     }
 
-    private static void put(Location location, ByteBuffer target) {
+    private static ByteBuffer put(Location location, ByteBuffer target) {
         target.putLong(location.base());
-        put(location.path(), target);
+        return put(location.path(), target);
     }
 
-    private static void put(String text, ByteBuffer target) {
+    private static ByteBuffer put(String text, ByteBuffer target) {
         target.putShort((short) text.length());
         putBytes(text, target);
+        return target;
     }
 
     /** Writes a text without its length; {@code getBytes} would make an array for every name. */
@@ -189,12 +153,15 @@ public final class MutationCodec {
                 throw new MalformedException(
                         "mutation of version " + version + "; this program reads 1 to " + VERSION);
             }
-            byte kind = source.get();
-            Mutation mutation = decodeKind(kind, source);
-            if (version != versionOf(kind)) {
+            byte code = source.get();
+            Mutation mutation = decodeKind(kindOf(code), source);
+            if (code != codeOf(mutation)) {
+                throw new MalformedException("members of kinds that do not fit " + code);
+            }
+            if (version != versionOf(mutation)) {
                 throw new MalformedException(
                         "mutation of version %d, whose kind has version %d"
-                                .formatted(version, versionOf(kind)));
+                                .formatted(version, versionOf(mutation)));
             }
             if (source.hasRemaining()) {
                 throw new MalformedException(source.remaining() + " bytes follow the mutation");
@@ -207,15 +174,29 @@ public final class MutationCodec {
         }
     }
 
-    private static byte versionOf(byte kind) {
-        if (kind == MEMBERS_OF_KINDS_CHANGED) {
-            return VERSION_WITH_WITNESSES;
+    private static MutationKind kindOf(byte code) throws MalformedException {
+        if (code == MEMBERS_OF_KINDS_CHANGED) {
+            return MutationKind.MEMBERS_CHANGED;
         }
-        return (byte)
-                (kind < TRANSFER_BEGUN ? 1 : kind < COMMON_VERSION ? 2 : VERSION_WITH_VERIFICATION);
+        return Coded.find(KINDS, code)
+                .orElseThrow(() -> new MalformedException("mutation of unknown kind " + code));
     }
 
-    private static Mutation decodeKind(byte kind, ByteBuffer source) throws MalformedException {
+    private static byte codeOf(Mutation mutation) {
+        return hasOtherMembersThanNodes(mutation)
+                ? MEMBERS_OF_KINDS_CHANGED
+                : (byte) mutation.kind().code();
+    }
+
+    private static byte versionOf(Mutation mutation) {
+        return (byte)
+                (hasOtherMembersThanNodes(mutation)
+                        ? VERSION_WITH_WITNESSES
+                        : mutation.kind().version());
+    }
+
+    private static Mutation decodeKind(MutationKind kind, ByteBuffer source)
+            throws MalformedException {
         return switch (kind) {
             case CREATE -> new Mutation.Create(location(source));
             case MAKE_DIRECTORY -> new Mutation.MakeDirectory(location(source));
@@ -237,13 +218,7 @@ public final class MutationCodec {
                             text(source),
                             text(source));
             case TERM_OPENED -> new Mutation.TermOpened();
-            case MEMBERS_CHANGED, MEMBERS_OF_KINDS_CHANGED -> {
-                List<Member> members = decodeMembers(source);
-                if (kind != kindOf(members)) {
-                    throw new MalformedException("members of kinds that do not fit " + kind);
-                }
-                yield new Mutation.MembersChanged(members);
-            }
+            case MEMBERS_CHANGED -> new Mutation.MembersChanged(decodeMembers(source));
             case VERIFICATION_ASKED -> new Mutation.VerificationAsked();
             case TRANSFER_BEGUN ->
                     new Transfer.Begun(
@@ -261,16 +236,12 @@ public final class MutationCodec {
             case DROPPED -> new Transfer.Dropped(inodes(source));
             case TRANSFER_COMMITTED -> new Transfer.Committed(bytes(source, Limits.CHECKSUM_BYTES));
             case COMMON_VERSION -> new Transfer.CommonVersion(source.getLong());
-            default -> throw new MalformedException("mutation of unknown kind " + kind);
         };
     }
 
     private static Transfer.Source source(byte code) throws MalformedException {
-        Transfer.Source[] sources = Transfer.Source.values();
-        if (code < 0 || code >= sources.length) {
-            throw new MalformedException("transfer from unknown source " + code);
-        }
-        return sources[code];
+        return Coded.find(Transfer.Source.values(), code)
+                .orElseThrow(() -> new MalformedException("transfer from unknown source " + code));
     }
 
     private static boolean isDirectory(byte type) throws MalformedException {
@@ -292,16 +263,15 @@ public final class MutationCodec {
         return inodes;
     }
 
-    /** Older programs read the first one. */
-    private static byte kindOf(List<Member> members) {
-        return members.stream().allMatch(member -> member.kind() == Member.Kind.NODE)
-                ? MEMBERS_CHANGED
-                : MEMBERS_OF_KINDS_CHANGED;
+    /** Older programs can read a list of nodes only. */
+    private static boolean hasOtherMembersThanNodes(Mutation mutation) {
+        return mutation instanceof Mutation.MembersChanged changed
+                && changed.members().stream().anyMatch(member -> member.kind() != Member.Kind.NODE);
     }
 
     /** Vote and kind of a member in one byte: 0 or 1 for a node. */
     public static byte duty(Member member) {
-        return (byte) (member.kind().ordinal() << 1 | (member.voter() ? 1 : 0));
+        return (byte) (member.kind().code() << 1 | (member.voter() ? 1 : 0));
     }
 
     /** Reads the output of {@link #encodeMembers}. */
@@ -314,10 +284,10 @@ public final class MutationCodec {
             String address = text(source);
             int port = Short.toUnsignedInt(source.getShort());
             int duty = source.get();
-            if (duty < 0 || duty >> 1 >= KINDS.length) {
-                throw new MalformedException("member with vote " + duty);
-            }
-            members.add(new Member(id, name, address, port, (duty & 1) == 1, KINDS[duty >> 1]));
+            Member.Kind kind =
+                    Coded.find(Member.Kind.values(), duty >> 1)
+                            .orElseThrow(() -> new MalformedException("member with vote " + duty));
+            members.add(new Member(id, name, address, port, (duty & 1) == 1, kind));
         }
         return members;
     }

@@ -14,11 +14,22 @@ import java.util.List;
  * for others.
  */
 public sealed interface Transfer extends Mutation {
-    enum Source {
+    enum Source implements Coded {
         /** Another node, which leads a synchronisation. */
-        NODE,
+        NODE(0),
         /** The database of this node, which an administrator has changed. */
-        DATABASE
+        DATABASE(1);
+
+        private final int code;
+
+        Source(int code) {
+            this.code = code;
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
     }
 
     /**
@@ -29,10 +40,20 @@ public sealed interface Transfer extends Mutation {
         public Begun {
             Limits.requireRange("reason length", reason.length(), Limits.LOG_TEXT_BYTES_MAX);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.TRANSFER_BEGUN;
+        }
     }
 
     /** The last common version of the roots, unsigned: newer changes were overwritten. */
-    record CommonVersion(long version) implements Transfer {}
+    record CommonVersion(long version) implements Transfer {
+        @Override
+        public MutationKind kind() {
+            return MutationKind.COMMON_VERSION;
+        }
+    }
 
     /**
      * Adds a row, or replaces the one with the same inode. Inode 0 is the root, a directory without
@@ -71,6 +92,11 @@ public sealed interface Transfer extends Mutation {
         public int hashCode() {
             return 31 * Long.hashCode(inode) + Arrays.hashCode(data);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.ROW;
+        }
     }
 
     /** Deletes rows. Inodes without a row are ignored. */
@@ -97,6 +123,11 @@ public sealed interface Transfer extends Mutation {
         public int hashCode() {
             return Arrays.hashCode(inodes);
         }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.DROPPED;
+        }
     }
 
     /** Replaces the tree in one step, if the index of the result has this SHA-256. */
@@ -115,6 +146,11 @@ public sealed interface Transfer extends Mutation {
         @Override
         public int hashCode() {
             return Arrays.hashCode(digest);
+        }
+
+        @Override
+        public MutationKind kind() {
+            return MutationKind.TRANSFER_COMMITTED;
         }
     }
 }

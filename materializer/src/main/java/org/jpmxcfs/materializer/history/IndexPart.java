@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Coded;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
@@ -215,7 +216,7 @@ final class IndexPart {
 
     /** The renames among those. */
     List<PathChange> renamesWithin(String directory) {
-        int rename = PathChange.Kind.RENAME.ordinal();
+        int rename = PathChange.Kind.RENAME.code();
         IntStream rows = rowsWithin(directory).filter(row -> (bytes.get(row) & KIND) == rename);
         return located(rows, directory).map(LocatedChange::change).toList();
     }
@@ -243,7 +244,7 @@ final class IndexPart {
         int sizeBefore = (int) PackedNumbers.getSigned(in);
         int sizeAfter = (int) PackedNumbers.getSigned(in);
         RecordPosition place = new RecordPosition(PackedNumbers.get(in), PackedNumbers.get(in));
-        PathChange.Kind kind = PathChange.Kind.values()[head & KIND];
+        PathChange.Kind kind = Coded.find(PathChange.Kind.values(), head & KIND).orElseThrow();
         PathChange change =
                 new PathChange(
                         index,
@@ -262,7 +263,8 @@ final class IndexPart {
     }
 
     private TransferSummary transfer(ByteBuffer in) {
-        Transfer.Source source = Transfer.Source.values()[(int) PackedNumbers.get(in)];
+        Transfer.Source source =
+                Coded.find(Transfer.Source.values(), (int) PackedNumbers.get(in)).orElseThrow();
         int node = (int) PackedNumbers.get(in);
         long version = PackedNumbers.get(in);
         Transfer.Begun begun = new Transfer.Begun(source, node, version, PackedNumbers.text(in));
@@ -530,7 +532,7 @@ final class IndexPart {
             PathChange change = located.change();
             int row = position();
             out.write(
-                    change.kind().ordinal()
+                    change.kind().code()
                             | (change.by().apiRequest().isEmpty() ? 0 : HAS_REQUEST)
                             | (change.replaces() ? REPLACES : 0)
                             | (located.isWhole() ? WHOLE : 0)
@@ -559,7 +561,7 @@ final class IndexPart {
         }
 
         private void put(TransferSummary transfer, int row) {
-            PackedNumbers.put(out, transfer.begun().source().ordinal());
+            PackedNumbers.put(out, transfer.begun().source().code());
             PackedNumbers.put(out, Integer.toUnsignedLong(transfer.begun().node()));
             PackedNumbers.put(out, transfer.begun().version());
             PackedNumbers.put(out, transfer.begun().reason());

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Coded;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
 
@@ -41,28 +42,35 @@ public record PathChange(
     public static final int ABSENT = -1;
 
     /** What a change does, with the mutation that does it. */
-    public enum Kind {
-        CREATE("create", Mutation.Create.class),
-        MAKE_DIRECTORY("mkdir", Mutation.MakeDirectory.class),
-        WRITE("write", Mutation.Write.class),
-        TRUNCATE("truncate", Mutation.Truncate.class),
-        RENAME("rename", Mutation.Rename.class),
-        DELETE("delete", Mutation.Delete.class),
-        SET_MTIME("mtime", Mutation.SetMtime.class),
+    public enum Kind implements Coded {
+        CREATE(0, "create", Mutation.Create.class),
+        MAKE_DIRECTORY(1, "mkdir", Mutation.MakeDirectory.class),
+        WRITE(2, "write", Mutation.Write.class),
+        TRUNCATE(3, "truncate", Mutation.Truncate.class),
+        RENAME(4, "rename", Mutation.Rename.class),
+        DELETE(5, "delete", Mutation.Delete.class),
+        SET_MTIME(6, "mtime", Mutation.SetMtime.class),
         /** Removed a lock that had expired. */
-        UNLOCK("unlock", Mutation.Unlock.class),
+        UNLOCK(7, "unlock", Mutation.Unlock.class),
         /** Replaced the whole tree by another one. */
-        TAKEOVER("takeover", Transfer.Committed.class);
+        TAKEOVER(8, "takeover", Transfer.Committed.class);
 
         private static final Map<Class<?>, Kind> BY_MUTATION =
                 Stream.of(values()).collect(toUnmodifiableMap(kind -> kind.mutation, kind -> kind));
 
+        private final int code;
         private final String word;
         private final Class<? extends Mutation> mutation;
 
-        Kind(String word, Class<? extends Mutation> mutation) {
+        Kind(int code, String word, Class<? extends Mutation> mutation) {
+            this.code = code;
             this.word = word;
             this.mutation = mutation;
+        }
+
+        @Override
+        public int code() {
+            return code;
         }
 
         static Kind of(Mutation mutation) {

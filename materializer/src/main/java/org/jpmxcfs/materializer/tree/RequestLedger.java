@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jpmxcfs.log.model.Coded;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
@@ -145,7 +146,7 @@ public final class RequestLedger {
         replies.forEach(
                 (requestId, outcome) ->
                         out.putLong(requestId)
-                                .put((byte) (outcome.isDone() ? DONE : outcome.refusal().ordinal()))
+                                .put((byte) (outcome.isDone() ? DONE : outcome.refusal().code()))
                                 .putInt(outcome.count()));
         return new Row(origin, out.array());
     }
@@ -154,10 +155,11 @@ public final class RequestLedger {
         if (code == DONE) {
             return Outcome.written(count);
         }
-        Refusal[] refusals = Refusal.values();
-        if (code < 0 || code >= refusals.length) {
-            throw new IllegalArgumentException("ledger holds the unknown outcome " + code);
-        }
-        return Outcome.refused(refusals[code]);
+        return Coded.find(Refusal.values(), code)
+                .map(Outcome::refused)
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "ledger holds the unknown outcome " + code));
     }
 }

@@ -51,13 +51,13 @@ final class RollingChecksum {
         mix(entry.requestId());
         mix(entry.timeMillis());
         mix(entry.mutation());
-        mix(outcome.isDone() ? -1 : outcome.refusal().ordinal());
+        mix(outcome.isDone() ? -1 : outcome.refusal().code());
         mix(outcome.count());
     }
 
     // Members of earlier versions compute the same, so the order of the fields never changes.
     private void mix(Mutation mutation) {
-        int kind = MutationCodec.kindOf(mutation);
+        int kind = mutation.kind().code();
         if (mutation instanceof Mutation.Rename rename) {
             mix(kind, rename.from());
             mix(kind, rename.to());
@@ -66,27 +66,50 @@ final class RollingChecksum {
         } else {
             mix(kind);
         }
-        if (mutation instanceof Mutation.Write write) {
-            mix(write.offset());
-            mix(write.data());
-        } else if (mutation instanceof Mutation.Truncate truncate) {
-            mix(truncate.size());
-        } else if (mutation instanceof Mutation.SetMtime set) {
-            mix(set.mtime());
-        } else if (mutation instanceof Mutation.Unlock unlock) {
-            mix(unlock.checksum());
-        } else if (mutation instanceof Mutation.LogMessage message) {
-            mix(message.priority());
-            mix(message.pid());
-            mix(message.node());
-            mix(message.user());
-            mix(message.tag());
-            mix(message.text());
-        } else if (mutation instanceof Mutation.MembersChanged changed) {
-            changed.members().forEach(this::mix);
-        } else if (mutation instanceof Transfer part) {
-            mixPart(part);
-        }
+        mixFields(mutation);
+    }
+
+    /** Mixes what follows the locations. The result makes the switch exhaustive. */
+    private RollingChecksum mixFields(Mutation mutation) {
+        return switch (mutation.kind()) {
+            case CREATE, MAKE_DIRECTORY, RENAME, DELETE, TERM_OPENED, VERIFICATION_ASKED -> this;
+            case WRITE -> {
+                Mutation.Write write = (Mutation.Write) mutation;
+                yield mix(write.offset()).mix(write.data());
+            }
+            case TRUNCATE -> mix(((Mutation.Truncate) mutation).size());
+            case SET_MTIME -> mix(((Mutation.SetMtime) mutation).mtime());
+            case UNLOCK -> mix(((Mutation.Unlock) mutation).checksum());
+            case LOG_MESSAGE -> {
+                Mutation.LogMessage message = (Mutation.LogMessage) mutation;
+                mix(message.priority()).mix(message.pid()).mix(message.node());
+                yield mix(message.user()).mix(message.tag()).mix(message.text());
+            }
+            case MEMBERS_CHANGED -> {
+                ((Mutation.MembersChanged) mutation).members().forEach(this::mix);
+                yield this;
+            }
+            case TRANSFER_BEGUN -> {
+                Transfer.Begun begun = (Transfer.Begun) mutation;
+                mix(begun.source().code()).mix(begun.node());
+                yield mix(begun.version()).mix(begun.reason());
+            }
+            case COMMON_VERSION -> mix(((Transfer.CommonVersion) mutation).version());
+            case ROW -> {
+                Transfer.Row row = (Transfer.Row) mutation;
+                mix(row.inode()).mix(row.parent()).mix(row.version());
+                mix(row.writer()).mix(row.mtime()).mix(row.directory() ? 1 : 0);
+                yield mix(row.name()).mix(row.data());
+            }
+            case DROPPED -> {
+                long[] inodes = ((Transfer.Dropped) mutation).inodes();
+                for (long inode : inodes) {
+                    mix(inode);
+                }
+                yield mix(inodes.length);
+            }
+            case TRANSFER_COMMITTED -> mix(((Transfer.Committed) mutation).digest());
+        };
     }
 
     private void mix(Member member) {
@@ -97,33 +120,6 @@ final class RollingChecksum {
         mix(MutationCodec.duty(member));
     }
 
-    private void mixPart(Transfer mutation) {
-        if (mutation instanceof Transfer.Begun begun) {
-            mix(begun.source().ordinal());
-            mix(begun.node());
-            mix(begun.version());
-            mix(begun.reason());
-        } else if (mutation instanceof Transfer.CommonVersion common) {
-            mix(common.version());
-        } else if (mutation instanceof Transfer.Row row) {
-            mix(row.inode());
-            mix(row.parent());
-            mix(row.version());
-            mix(row.writer());
-            mix(row.mtime());
-            mix(row.directory() ? 1 : 0);
-            mix(row.name());
-            mix(row.data());
-        } else if (mutation instanceof Transfer.Dropped dropped) {
-            for (long inode : dropped.inodes()) {
-                mix(inode);
-            }
-            mix(dropped.inodes().length);
-        } else if (mutation instanceof Transfer.Committed committed) {
-            mix(committed.digest());
-        }
-    }
-
     private void mix(int kind, Location location) {
         mix(kind);
         mix(location.base());
@@ -131,20 +127,21 @@ final class RollingChecksum {
     }
 
     // String.hashCode is specified, so it is the same on every node.
-    private void mix(String text) {
+    private RollingChecksum mix(String text) {
         mix(text.length());
-        mix(text.hashCode());
+        return mix(text.hashCode());
     }
 
-    private void mix(byte[] bytes) {
+    private RollingChecksum mix(byte[] bytes) {
         crc.reset();
         crc.update(bytes, 0, bytes.length);
         mix(bytes.length);
-        mix(crc.getValue());
+        return mix(crc.getValue());
     }
 
-    private void mix(long input) {
+    private RollingChecksum mix(long input) {
         long mixed = (value ^ input) * MULTIPLIER;
         value = mixed ^ (mixed >>> 32);
+        return this;
     }
 }

@@ -69,7 +69,7 @@ public record Envelope(
         int header = type == MessageType.NORMAL ? NORMAL_BYTES : STATE_BYTES;
         ByteBuffer out =
                 ByteBuffer.allocate(header + payload.length).order(ByteOrder.LITTLE_ENDIAN);
-        out.putShort((short) type.ordinal()).putShort((short) subtype);
+        out.putShort((short) type.code()).putShort((short) subtype);
         out.putInt(version).putInt(seconds).putInt(0);
         if (type == MessageType.NORMAL) {
             out.putLong(count);

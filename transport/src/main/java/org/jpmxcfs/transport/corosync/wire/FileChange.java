@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jpmxcfs.log.model.Coded;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.Names;
@@ -27,15 +28,27 @@ import org.jpmxcfs.log.model.Names;
 public record FileChange(
         Kind kind, String path, String to, long offset, byte[] data, boolean cuts) {
     /** The kinds of change, in the order of their numbers, which begin with 1. */
-    public enum Kind {
-        WRITE, // writes bytes, maybe none, into a file, which grows where needed
-        MAKE_DIRECTORY,
-        DELETE, // removes a file or an empty directory
-        RENAME, // gives an entry another name or parent, and replaces an existing target
-        CREATE,
-        SET_MTIME, // sets the modification time; on a lock, renews it
-        REQUEST_UNLOCK, // asks the lowest node to free a lock that it has seen like this for long
-        UNLOCK // removes a lock that still is in this state
+    public enum Kind implements Coded {
+        WRITE(1), // writes bytes, maybe none, into a file, which grows where needed
+        MAKE_DIRECTORY(2),
+        DELETE(3), // removes a file or an empty directory
+        RENAME(4), // gives an entry another name or parent, and replaces an existing target
+        CREATE(5),
+        SET_MTIME(6), // sets the modification time; on a lock, renews it
+        REQUEST_UNLOCK(
+                7), // asks the lowest node to free a lock that it has seen like this for long
+        UNLOCK(8); // removes a lock that still is in this state
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
     }
 
     private static final int FIXED_BYTES = 5 * Integer.BYTES;
@@ -82,7 +95,7 @@ public record FileChange(
     }
 
     public int subtype() {
-        return kind.ordinal() + 1;
+        return kind.code();
     }
 
     public byte[] encode() {
@@ -99,10 +112,10 @@ public record FileChange(
     }
 
     public static FileChange decode(int subtype, byte[] payload) throws MalformedException {
-        if (subtype < 1 || subtype > Kind.values().length) {
-            throw new MalformedException("change of unknown kind " + subtype);
-        }
-        Kind kind = Kind.values()[subtype - 1];
+        Kind kind =
+                Coded.find(Kind.values(), subtype)
+                        .orElseThrow(
+                                () -> new MalformedException("change of unknown kind " + subtype));
         if (payload.length < (isOfLock(kind) ? Limits.CHECKSUM_BYTES : FIXED_BYTES)) {
             throw new MalformedException("change of " + payload.length + " bytes");
         }

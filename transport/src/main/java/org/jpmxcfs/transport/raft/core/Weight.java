@@ -23,21 +23,36 @@ public final class Weight {
     }
 
     private static int fieldBytes(Mutation mutation) {
-        if (mutation instanceof Mutation.Write write) {
-            return write.data().length;
-        } else if (mutation instanceof Mutation.Rename rename) {
-            return rename.from().path().length() + rename.to().path().length();
-        } else if (mutation instanceof Mutation.LogMessage m) {
-            return m.node().length() + m.user().length() + m.tag().length() + m.text().length();
-        } else if (mutation instanceof Mutation.MembersChanged changed) {
-            return changed.members().size() * MEMBER_BYTES;
-        } else if (mutation instanceof Transfer.Begun begun) {
-            return begun.reason().length();
-        } else if (mutation instanceof Transfer.Row row) {
-            return row.name().length() + row.data().length;
-        } else if (mutation instanceof Transfer.Dropped dropped) {
-            return dropped.inodes().length * Long.BYTES;
-        }
-        return 0; // the rest has at most a checksum, which the fixed bytes cover
+        return switch (mutation.kind()) {
+            case WRITE -> ((Mutation.Write) mutation).data().length;
+            case RENAME -> {
+                Mutation.Rename rename = (Mutation.Rename) mutation;
+                yield rename.from().path().length() + rename.to().path().length();
+            }
+            case LOG_MESSAGE -> {
+                Mutation.LogMessage m = (Mutation.LogMessage) mutation;
+                yield m.node().length() + m.user().length() + m.tag().length() + m.text().length();
+            }
+            case MEMBERS_CHANGED ->
+                    ((Mutation.MembersChanged) mutation).members().size() * MEMBER_BYTES;
+            case TRANSFER_BEGUN -> ((Transfer.Begun) mutation).reason().length();
+            case ROW -> {
+                Transfer.Row row = (Transfer.Row) mutation;
+                yield row.name().length() + row.data().length;
+            }
+            case DROPPED -> ((Transfer.Dropped) mutation).inodes().length * Long.BYTES;
+            // These have at most a checksum, which the fixed bytes cover.
+            case CREATE,
+                    MAKE_DIRECTORY,
+                    TRUNCATE,
+                    DELETE,
+                    SET_MTIME,
+                    UNLOCK,
+                    TERM_OPENED,
+                    TRANSFER_COMMITTED,
+                    COMMON_VERSION,
+                    VERIFICATION_ASKED ->
+                    0;
+        };
     }
 }
