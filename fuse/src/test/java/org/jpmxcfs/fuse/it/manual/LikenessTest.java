@@ -1,0 +1,29 @@
+package org.jpmxcfs.fuse.it.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LikenessTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    6  2026-11-22 15:04:05  root | 6 2027-01-02 03:00:59 root | true  | true
+                    took 1 min 3 s, 4.2 KiB      | took 12 ms, 900 bytes      | true  | true
+                    commit 9107b0f1              | commit 32f0288             | true  | true
+                    first ... last               | first, second and last     | true  | true
+                    cores: 2                     | cores: 4                   | false | true
+                    restored storage.cfg         | restored user.cfg          | false | false
+                    first ... last               | first and second           | false | false
+                    ''                           | jpmxcfs: no quorum         | false | false
+                    done                         | done, with errors          | false | false
+                    """)
+    void shouldIgnoreOnlyWhatDiffersBetweenRuns(
+            String shown, String printed, boolean onOneMachine, boolean inCluster) {
+        assertEquals(onOneMachine, Likeness.ONE_MACHINE.holds(shown, printed));
+        assertEquals(inCluster, Likeness.CLUSTER.holds(shown, printed));
+    }
+}
