@@ -21,23 +21,19 @@ final class DirectoryRequests {
 
     /**
      * A directory that a client has open, with its names when it was last read. They are sorted by
-     * inode, and the inode is also the offset to continue from. The kernel may have answered the
-     * first part of a listing from its cache, so it may start at any offset.
+     * inode, and the inode is also the offset to continue from. Another process may have answered
+     * the first part of a listing, so it may start at any offset.
      */
     private static final class OpenDirectory {
         private static final int DOTS = 2; // the directory itself and its parent come first
 
         final KnownNode node;
 
-        /** Whether the kernel caches what it reads through this handle. */
-        final boolean isCached;
-
         final List<DirectoryEntry> entries = new ArrayList<>();
         boolean isRead;
 
-        OpenDirectory(KnownNode node, boolean isCached) {
+        OpenDirectory(KnownNode node) {
             this.node = node;
-            this.isCached = isCached;
         }
 
         void sort() {
@@ -69,14 +65,9 @@ final class DirectoryRequests {
         if (node == null) {
             return -Errnos.ESTALE;
         }
-        boolean isCached = cache.tryCacheListing(node);
-        boolean wasCached = isCached && node.isListingCurrent;
-        node.isListingCurrent |= isCached;
-        int flags =
-                isCached ? Reply.OPEN_CACHE_LISTING | (wasCached ? Reply.OPEN_KEEP_CACHE : 0) : 0;
         long handle = RequestContext.newHandle();
-        directories.put(handle, new OpenDirectory(node, isCached));
-        context.reply.putOpened(handle, flags);
+        directories.put(handle, new OpenDirectory(node));
+        context.reply.putOpened(handle, 0);
         return 0;
     }
 
@@ -123,14 +114,10 @@ final class DirectoryRequests {
         if (node == null) {
             return directory;
         }
-        boolean isCached = !operations.isNeverCached(node.inode);
-        return directories.computeIfAbsent(handle, id -> new OpenDirectory(node, isCached));
+        return directories.computeIfAbsent(handle, id -> new OpenDirectory(node));
     }
 
     private int readNames(OpenDirectory directory) {
-        if (directory.isCached) {
-            directory.node.markCached(KnownNode.LISTING);
-        }
         directory.isRead = true;
         directory.entries.clear();
         int result = operations.list(directory.node.at(), directory.entries);
@@ -148,7 +135,7 @@ final class DirectoryRequests {
         }
         KnownNode node = entry.isDots() ? null : nodes.listed(context, directory.node.inode, entry);
         if (node == null) {
-            reply.putNoEntry(0);
+            reply.putNoEntry();
         } else {
             reply.putEntry(
                     node.id, cache.nameSeconds(node), context.status, cache.statusSeconds(node));

@@ -2,15 +2,12 @@ package org.jpmxcfs.fuse.mount.kernel;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.kernel.protocol.FuseRequest;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Reply;
 import org.jpmxcfs.fuse.mount.ops.Errnos;
@@ -33,7 +30,10 @@ import org.jpmxcfs.materializer.tree.TreeListener;
  * version; only mapped files have pages.
  */
 final class KernelCache implements TreeListener {
-    /** Which names the kernel may cache. */
+    /**
+     * Which names the kernel may cache: only those that can be invalidated without waiting for a
+     * client. So it caches neither listings nor that a name is missing.
+     */
     enum NameCaching {
         /** None: the kernel looks up each name each time. */
         NONE,
@@ -47,15 +47,10 @@ final class KernelCache implements TreeListener {
          * no client has open, the kernel is asked to evict it, which waits for no client either;
          * otherwise a new epoch invalidates all names.
          */
-        PRESENT,
-        /** All names; each is invalidated as soon as no client is changing its directory. */
-        ALL;
+        PRESENT;
 
-        /** What suits a mount that shows these changes, on this kernel. */
-        static NameCaching of(ChangeScope changes, KernelVersion kernel) {
-            if (!changes.isShared() && kernel.awaitsLookups()) {
-                return ALL;
-            }
+        /** The most that this kernel allows. */
+        static NameCaching of(KernelVersion kernel) {
             if (!kernel.hasEpochs()) {
                 return NONE;
             }
@@ -74,7 +69,6 @@ final class KernelCache implements TreeListener {
     /** How long the kernel may cache the name of a lock, as with pmxcfs. */
     private static final long LOCK_SECONDS = 1;
 
-    private static final int MISSING_MAX = 8192;
     // The time from a lookup to the open that follows it, also on a busy machine.
     private static final long OPENED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -90,12 +84,6 @@ final class KernelCache implements TreeListener {
      * listeners.
      */
     final AtomicLong changes = new AtomicLong();
-
-    /**
-     * Names whose absence the kernel may cache, oldest first; guarded by itself. The kernel does
-     * not report when it forgets one, so their number is limited.
-     */
-    private final Set<Name> missing = new LinkedHashSet<>();
 
     /**
      * Creates an empty cache.
@@ -114,8 +102,7 @@ final class KernelCache implements TreeListener {
         this.names = names;
         this.notifier = notifier;
         this.nanoClock = nanoClock;
-        // On a node without a cluster, only clients of this mount rename.
-        this.known = new KnownNodes(operations::at, names != NameCaching.ALL, nanoClock);
+        this.known = new KnownNodes(operations::at, nanoClock);
         notifier.onNotFound(this::isForgotten);
     }
 
@@ -191,17 +178,13 @@ final class KernelCache implements TreeListener {
         known.restore(last.nodes());
         known.forEach(
                 node -> {
-                    // An answer to a client would wait for a notice that waits for this client.
                     if (names == NameCaching.NONE) {
-                        node.uncache(KnownNode.LISTING | KnownNode.NAME);
-                    } else if (operations.isNeverCached(node.inode)) {
-                        node.uncache(KnownNode.LISTING);
+                        node.uncache(KnownNode.NAME); // or the next lookup would allow it
                     }
                     if (node.isAlias()) {
                         note(node.inode);
                     }
                 });
-        missing.addAll(last.missing());
     }
 
     /** Notes which nodes are not in the tree any more, though clients have them open. */
@@ -235,28 +218,16 @@ final class KernelCache implements TreeListener {
         }
     }
 
-    /** Invalidates all that the kernel knows from another process. */
+    /** Invalidates all that the kernel has cached, also from another process. */
     void invalidateAll() {
-        if (names == NameCaching.ALL && !KernelVersion.RUNNING.hasEpochs()) {
-            replaced();
-            return;
-        }
         treeChanged(false);
-        known.forEach(
-                node -> {
-                    node.namesChangedNanos = nanoClock.getAsLong();
-                    node.uncache(KnownNode.LISTING);
-                    contentChanged(node, false);
-                });
-        if (names != NameCaching.NONE) {
-            notifier.invalidateNames();
-        }
+        known.forEach(node -> contentChanged(node, false));
+        invalidateNames();
     }
 
-    /** The names whose absence the kernel may have cached. */
-    List<Name> missing() {
-        synchronized (missing) {
-            return List.copyOf(missing);
+    private void invalidateNames() {
+        if (names.isByEpoch()) {
+            notifier.invalidateNames();
         }
     }
 
@@ -268,11 +239,6 @@ final class KernelCache implements TreeListener {
     // Whether names in this directory may ever be cached.
     private boolean mayCacheNames(long directory) {
         return names != NameCaching.NONE && !operations.isNeverCached(directory);
-    }
-
-    /** Whether the kernel may cache that a name does not exist. */
-    boolean mayCacheMissing(Name name) {
-        return names == NameCaching.ALL && mayCacheNames(name.directory());
     }
 
     /**
@@ -292,7 +258,7 @@ final class KernelCache implements TreeListener {
             // the kernel keeps its permission bits while names in it change, if it may.
             node.changedByOthersNanos = nanoClock.getAsLong() - QUIET_NANOS;
         }
-        if (isNameCached && (isDirectory || names == NameCaching.ALL)) {
+        if (isNameCached && isDirectory) {
             node.cacheName(name);
         } else if (isNameCached
                 && names == NameCaching.PRESENT
@@ -311,9 +277,7 @@ final class KernelCache implements TreeListener {
      */
     void cacheCreated(KnownNode node, boolean isDirectory) {
         boolean isNameCached =
-                names == NameCaching.ALL
-                        || names == NameCaching.PRESENT
-                        || (names == NameCaching.DIRECTORIES && isDirectory);
+                names == NameCaching.PRESENT || (names == NameCaching.DIRECTORIES && isDirectory);
         if (isNameCached) {
             node.markCached(KnownNode.NAME | KnownNode.ATTRIBUTES);
         }
@@ -347,22 +311,6 @@ final class KernelCache implements TreeListener {
         return node.isUncacheable ? LOCK_SECONDS : Reply.FOREVER;
     }
 
-    /** Records that the kernel may cache the absence of a name. */
-    void recordMissing(Name name) {
-        Name oldest = null;
-        synchronized (missing) {
-            missing.remove(name);
-            missing.add(name);
-            if (missing.size() > MISSING_MAX) {
-                oldest = missing.iterator().next();
-                missing.remove(oldest);
-            }
-        }
-        if (oldest != null) {
-            notifier.invalidateName(oldest);
-        }
-    }
-
     /** Whether the kernel may cache the attributes of a node; if so, records this. */
     boolean tryCacheAttributes(KnownNode node) {
         if (node.isUncacheable || !isQuiet(node.changedByOthersNanos)) {
@@ -372,37 +320,17 @@ final class KernelCache implements TreeListener {
         return true;
     }
 
-    /** Whether the kernel may cache the listing of a directory; if so, records this. */
-    boolean tryCacheListing(KnownNode directory) {
-        // A new epoch does not invalidate listings.
-        if (names != NameCaching.ALL
-                || !mayCacheNames(directory.inode)
-                || !isQuiet(directory.namesChangedNanos)) {
-            return false;
-        }
-        directory.markCached(KnownNode.LISTING);
-        return true;
-    }
-
-    private boolean uncacheMissing(Name name) {
-        synchronized (missing) {
-            return missing.remove(name);
-        }
-    }
-
     /** Notes that the change of a name is finished, or was refused. */
     void ownChangeEnds(Name name) {
-        boolean isOvertaken = notifier.ownChangeEnds(name);
-        uncacheMissing(name); // the kernel caches no absence of a name that it changes itself
-        if (isOvertaken && names.isByEpoch()) {
-            notifier.invalidateName(name);
+        if (notifier.ownChangeEnds(name)) {
+            invalidateNames();
         }
     }
 
     /** Invalidates a name, if the kernel may cache names in its directory. */
     void invalidateName(Name name) {
         if (mayCacheNames(name.directory())) {
-            notifier.invalidateName(name);
+            invalidateNames();
         }
     }
 
@@ -421,13 +349,7 @@ final class KernelCache implements TreeListener {
 
     @Override
     public void named(Attributes entry) {
-        Name name = Name.of(entry);
-        boolean isOwn = notifier.isOwnChange(name);
-        treeChanged(isOwn);
-        if (uncacheMissing(name) && !isOwn) {
-            notifier.invalidateName(name);
-        }
-        directoryChanged(name, isOwn);
+        treeChanged(notifier.isOwnChange(Name.of(entry)));
         // The permission bits may have been others under the old name.
         known.forEach(entry.inode(), node -> attributesChanged(node, node.isBeingRenamed()));
     }
@@ -440,7 +362,6 @@ final class KernelCache implements TreeListener {
         if (!isOwn) {
             known.forEach(entry.inode(), node -> nameRemoved(node, name, entry.isDirectory()));
         }
-        directoryChanged(name, isOwn);
     }
 
     private void nameRemoved(KnownNode node, Name name, boolean isDirectory) {
@@ -449,10 +370,8 @@ final class KernelCache implements TreeListener {
         }
         if (!isDirectory && names == NameCaching.PRESENT && node.dropName(isLookedUp(node))) {
             notifier.evict(node);
-        } else if (operations.isNeverCached(name.directory())) {
-            notifier.invalidateLock(name);
         } else {
-            notifier.invalidateName(name, isDirectory);
+            invalidateNames();
         }
     }
 
@@ -495,34 +414,14 @@ final class KernelCache implements TreeListener {
                     }
                     attributesChanged(node, node == asked);
                 });
-        if (left[0] != null && names != NameCaching.ALL) { // else it was noted before
+        if (left[0] != null) {
             note(entry.inode());
         }
     }
 
     @Override
     public void replaced() {
-        treeChanged(false);
-        for (Name name : missing()) {
-            if (uncacheMissing(name)) {
-                notifier.invalidateName(name);
-            }
-        }
-        known.forEach(
-                node -> {
-                    node.namesChangedNanos = nanoClock.getAsLong();
-                    contentChanged(node, false);
-                    Name name = node.uncacheName();
-                    if (name != null && names == NameCaching.ALL) {
-                        notifier.invalidateName(name);
-                    }
-                    if (node.uncache(KnownNode.LISTING) != 0) {
-                        notifier.invalidateListing(new Name(node.id, ""));
-                    }
-                });
-        if (names.isByEpoch()) {
-            notifier.invalidateName(new Name(TreeOperations.ROOT, "")); // invalidates all names
-        }
+        invalidateAll();
     }
 
     /**
@@ -549,19 +448,6 @@ final class KernelCache implements TreeListener {
     private void recordChange(KnownNode node, boolean isOwn) {
         if (!isOwn) {
             node.changedByOthersNanos = nanoClock.getAsLong();
-        }
-    }
-
-    private void directoryChanged(Name name, boolean isOwn) {
-        KnownNode directory = known.get(name.directory());
-        if (directory == null) {
-            return;
-        }
-        directory.namesChangedNanos = nanoClock.getAsLong();
-        directory.isListingCurrent = false;
-        // After a change that it requested itself, the kernel drops its listing.
-        if (!isOwn && directory.uncache(KnownNode.LISTING) != 0) {
-            notifier.invalidateListing(name);
         }
     }
 

@@ -111,7 +111,7 @@ public final class KernelMount implements Mount {
             notifier.repeatUnanswered(); // before this process receives any
         }
         cache.invalidateAll();
-        last.answers().forEach(notifier::answerAfterAll);
+        last.answers().forEach(notifier::answerAfterNodes);
         threads.start(STACK_BYTES, Receiver::new);
     }
 
@@ -152,15 +152,10 @@ public final class KernelMount implements Mount {
         if (!notifier.stop() || !threads.finish()) {
             return Optional.empty();
         }
-        return Optional.of(
-                passed(false, cache.passedNodes(), cache.missing(), notifier.waitingAnswers()));
+        return Optional.of(passed(false, cache.passedNodes(), notifier.waitingAnswers()));
     }
 
-    private byte[] passed(
-            boolean isKilled,
-            List<PassedMount.Node> known,
-            List<Name> missing,
-            List<byte[]> answers)
+    private byte[] passed(boolean isKilled, List<PassedMount.Node> known, List<byte[]> answers)
             throws IOException {
         return new PassedMount(
                         own.path().toString(),
@@ -170,7 +165,6 @@ public final class KernelMount implements Mount {
                         changes.isShared(),
                         isKilled,
                         known,
-                        missing,
                         answers)
                 .toBytes();
     }
@@ -181,7 +175,7 @@ public final class KernelMount implements Mount {
      */
     public Optional<byte[]> passedIfKilled() throws IOException {
         return cache.isOutliving()
-                ? Optional.of(passed(true, List.of(), List.of(), List.of()))
+                ? Optional.of(passed(true, List.of(), List.of()))
                 : Optional.empty();
     }
 

@@ -74,8 +74,8 @@ public record KernelMounting(
                                 + Negotiation.MINOR_MIN
                                 + " is needed; mount with --binding=libfuse");
             }
-            NameCaching names = NameCaching.of(changes, kernel);
-            KillNotes notes = KillNotes.begin(notesDirectory(names, kernel));
+            NameCaching names = NameCaching.of(kernel);
+            KillNotes notes = KillNotes.begin(notesDirectory(kernel));
             KernelMount mount = of(device.descriptor(), own, agreed, names, notes);
             mount.serve();
             return mount;
@@ -90,19 +90,16 @@ public record KernelMounting(
 
     /**
      * Where to note what another process needs if this one is killed; empty if none can take the
-     * mount over. If the kernel caches names, a takeover needs epochs, because the missing ones are
-     * unknown then.
+     * mount over.
      */
-    private Optional<Path> notesDirectory(NameCaching names, KernelVersion kernel) {
-        boolean isPossible =
-                names == NameCaching.NONE ? kernel.canRepeatRequests() : kernel.hasEpochs();
-        return notes.filter(any -> isPossible);
+    private Optional<Path> notesDirectory(KernelVersion kernel) {
+        return notes.filter(any -> kernel.canRepeatRequests());
     }
 
     private KernelMount of(
             int descriptor, OwnMount own, Negotiation agreed, NameCaching names, KillNotes notes) {
         FuseDevice device = new FuseDevice(descriptor, notes.unanswered());
-        Notifier notifier = new Notifier(device, agreed.canExpireNames(), names.isByEpoch());
+        Notifier notifier = new Notifier(device);
         return new KernelMount(
                 this,
                 device,
@@ -134,20 +131,17 @@ public record KernelMounting(
         if (last.isMember() != changes.isShared()) {
             throw new IOException("the node has joined or left a cluster");
         }
-        NameCaching names = NameCaching.of(changes, kernel);
+        NameCaching names = NameCaching.of(kernel);
         if (names != last.names()) {
             throw new IOException("the kernel caches names by other rules than this node needs");
         }
-        Optional<Path> directory = notesDirectory(names, kernel);
+        Optional<Path> directory = notesDirectory(kernel);
         if (last.isKilled() && directory.isEmpty()) {
             throw new IOException("its process was killed");
         }
         KillNotes notes = KillNotes.takeOver(directory);
         KernelMount mount = of(descriptor, last.own(), last.agreed(), names, notes);
-        mount.takeOver(
-                last.isKilled()
-                        ? last.with(notes.everything(operations, names != NameCaching.ALL))
-                        : last);
+        mount.takeOver(last.isKilled() ? last.with(notes.everything(operations)) : last);
         return mount;
     }
 
@@ -187,7 +181,7 @@ public record KernelMounting(
                 continue;
             }
             Negotiation agreed = Negotiation.with(request);
-            if (NameCaching.of(changes, kernel).isByEpoch()) {
+            if (NameCaching.of(kernel).isByEpoch()) {
                 // A new epoch does not invalidate names from a listing that is being read.
                 agreed = agreed.withoutStatusInListings();
             }

@@ -7,8 +7,6 @@ import java.util.regex.Pattern;
 record KernelVersion(int major, int minor) {
     private static final Pattern RELEASE = Pattern.compile("(\\d+)\\.(\\d+).*");
 
-    private static final KernelVersion NEWEST_TESTED = new KernelVersion(7, 2);
-
     /** The kernel that this process runs on. */
     static final KernelVersion RUNNING = of(System.getProperty("os.version"));
 
@@ -19,16 +17,6 @@ record KernelVersion(int major, int minor) {
                 ? new KernelVersion(
                         Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2)))
                 : new KernelVersion(0, 0);
-    }
-
-    /**
-     * Whether a notice about a name waits for a lookup of that name that is in progress. Releases
-     * of Linux 6.19 to 7.1 search for the name first, do not find it, and then cache the outdated
-     * answer. Kernels after the newest tested one may do so, too; KernelVersionIT checks the
-     * running kernel.
-     */
-    boolean awaitsLookups() {
-        return (major > 0 && !isFrom(6, 19)) || equals(NEWEST_TESTED);
     }
 
     /**

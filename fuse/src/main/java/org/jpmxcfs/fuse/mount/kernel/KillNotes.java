@@ -101,18 +101,15 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
     /**
      * What the kernel may know from a process that was killed: everything that is in the tree, and
      * what was noted.
-     *
-     * @param isByName see {@link KnownNodes}
      */
-    List<PassedMount.Node> everything(TreeOperations operations, boolean isByName)
-            throws IOException {
+    List<PassedMount.Node> everything(TreeOperations operations) throws IOException {
         Map<Long, PassedMount.Node> all = new HashMap<>();
         for (long inode : operations.computed()) {
             Name name = new Name(TreeOperations.ROOT, operations.at(inode).path());
-            add(inode, isByName ? name.key() : 0, all);
+            add(inode, name.key(), all);
         }
         add(TreeOperations.ROOT, 0, all);
-        addNames(operations, TreeOperations.ROOT, isByName, all);
+        addNames(operations, TreeOperations.ROOT, all);
         for (PassedMount.Node noted : noted()) {
             boolean isThere =
                     operations.status(operations.at(noted.inode()), new FileStatus()) == 0;
@@ -129,19 +126,16 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
     }
 
     private static void addNames(
-            TreeOperations operations,
-            long directory,
-            boolean isByName,
-            Map<Long, PassedMount.Node> all) {
+            TreeOperations operations, long directory, Map<Long, PassedMount.Node> all) {
         List<DirectoryEntry> entries = new ArrayList<>();
         operations.list(operations.at(directory), entries);
         for (DirectoryEntry entry : entries) {
             if (entry.isDots() || TreeOperations.isComputed(entry.inode())) {
                 continue;
             }
-            add(entry.inode(), isByName ? new Name(directory, entry.name()).key() : 0, all);
+            add(entry.inode(), new Name(directory, entry.name()).key(), all);
             if (entry.mode() == FileModes.DIRECTORY) {
-                addNames(operations, entry.inode(), isByName, all);
+                addNames(operations, entry.inode(), all);
             }
         }
     }

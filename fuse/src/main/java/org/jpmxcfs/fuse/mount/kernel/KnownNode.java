@@ -16,11 +16,8 @@ final class KnownNode {
     /** Pages of the content. */
     static final int PAGES = 1 << 1;
 
-    /** The names in a directory. */
-    static final int LISTING = 1 << 2;
-
     /** The name of the node. */
-    static final int NAME = 1 << 3;
+    static final int NAME = 1 << 2;
 
     // Keys of names are odd.
     private static final long NO_NAME = 2;
@@ -42,7 +39,7 @@ final class KnownNode {
 
     private final Location at; // null if it follows from the inode
 
-    /** The {@linkplain Name#key name} that it stands for; 0 if it may have any name. */
+    /** The {@linkplain Name#key name} that it stands for; 0 for the root. */
     volatile long nameKey;
 
     /** What remains of the node after it was removed while it was open. */
@@ -53,12 +50,6 @@ final class KnownNode {
 
     /** When content or attributes last changed without a request of the kernel. */
     volatile long changedByOthersNanos;
-
-    /** When a name in this directory last changed. */
-    volatile long namesChangedNanos;
-
-    /** Whether the listing that the kernel has cached is the present one. */
-    volatile boolean isListingCurrent;
 
     /** Whether nothing of it may be cached, because it is short-lived or computed. */
     volatile boolean isUncacheable;
@@ -83,7 +74,6 @@ final class KnownNode {
         this.at = at.equals(Location.of(inode)) ? null : at;
         this.nameKey = nameKey;
         this.changedByOthersNanos = changedNanos;
-        this.namesChangedNanos = changedNanos;
     }
 
     /** A node that the kernel knows from another process, and may have cached as a whole. */
@@ -95,7 +85,7 @@ final class KnownNode {
         node.lookedUpNanos = nowNanos - ANSWER_NANOS_MAX;
         node.isUncacheable = node.inode != TreeOperations.ROOT; // until the next lookup
         node.name = passed.name();
-        node.cached = ATTRIBUTES | PAGES | LISTING | NAME;
+        node.cached = ATTRIBUTES | PAGES | NAME;
         return node;
     }
 
@@ -187,21 +177,14 @@ final class KnownNode {
         return nameKey == NO_NAME;
     }
 
-    /** Removes the record of the last name and returns that name; null if there is none. */
-    synchronized Name uncacheName() {
-        return uncache(NAME) == 0 ? null : name;
-    }
-
     /** Whether the kernel may have cached any of this. */
     boolean isCached(int what) {
         return (cached & what) != 0;
     }
 
-    /** Removes the record of this. Returns which of it was recorded. */
-    synchronized int uncache(int what) {
-        int before = cached;
-        cached = before & ~what;
-        return before & what;
+    /** Removes the record of this. */
+    synchronized void uncache(int what) {
+        cached &= ~what;
     }
 
     /** Requests a notice. Returns false if one is already queued. */

@@ -14,11 +14,11 @@ import org.jpmxcfs.log.model.Location;
  * The nodes that the kernel knows, from the first lookup until it forgets them. The id of a node in
  * the kernel is its inode in the tree.
  *
- * <p>If other nodes of the cluster can rename files, each known node stands for one name. When the
- * kernel finds the same file under another name, it gets an <em>alias</em>: a node with an id of
- * its own. The reason is that the kernel answers a rename of a node to itself with success. A
- * client that looked up the old name before another node renamed the file, and the new name after
- * that, would believe that its own rename had succeeded. Aliases are few.
+ * <p>Each known node stands for one name, because other nodes can rename files. When the kernel
+ * finds the same file under another name, it gets an <em>alias</em>: a node with an id of its own.
+ * The reason is that the kernel answers a rename of a node to itself with success. A client that
+ * looked up the old name before another node renamed the file, and the new name after that, would
+ * believe that its own rename had succeeded. Aliases are few.
  */
 final class KnownNodes {
     /** Ids of aliases are above all inodes of the tree, and below those of computed files. */
@@ -28,23 +28,18 @@ final class KnownNodes {
     private final Map<Long, List<KnownNode>> aliases = new ConcurrentHashMap<>(); // by inode
     private long nextAlias = FIRST_ALIAS; // guarded by this, as are changes of the aliases
     private final LongFunction<Location> locations;
-    private final boolean isByName;
     private final LongSupplier nanoClock;
-    private volatile long treeChangedNanos;
     private volatile long treeChangedByOthersNanos;
 
     /**
      * Starts with the root, which is never forgotten.
      *
      * @param locations returns the location of an inode
-     * @param isByName whether a node stands for one name
      */
-    KnownNodes(LongFunction<Location> locations, boolean isByName, LongSupplier nanoClock) {
+    KnownNodes(LongFunction<Location> locations, LongSupplier nanoClock) {
         this.locations = locations;
-        this.isByName = isByName;
         this.nanoClock = nanoClock;
-        this.treeChangedNanos = nanoClock.getAsLong() - KernelCache.QUIET_NANOS;
-        this.treeChangedByOthersNanos = treeChangedNanos;
+        this.treeChangedByOthersNanos = nanoClock.getAsLong() - KernelCache.QUIET_NANOS;
         lookedUp(TreeOperations.ROOT, 0);
     }
 
@@ -68,9 +63,8 @@ final class KnownNodes {
      * @param isOwn whether a client of this mount made the change
      */
     void treeChanged(boolean isOwn) {
-        treeChangedNanos = nanoClock.getAsLong();
         if (!isOwn) {
-            treeChangedByOthersNanos = treeChangedNanos;
+            treeChangedByOthersNanos = nanoClock.getAsLong();
         }
     }
 
@@ -79,7 +73,7 @@ final class KnownNodes {
      * node's attributes are read, so that a later change finds the node here.
      */
     KnownNode lookedUp(long inode, Name name) {
-        return lookedUp(inode, key(name));
+        return lookedUp(inode, name.key());
     }
 
     private KnownNode lookedUp(long inode, long nameKey) {
@@ -131,14 +125,7 @@ final class KnownNodes {
     }
 
     private KnownNode create(long id, long inode, long nameKey) {
-        KnownNode node =
-                new KnownNode(id, inode, locations.apply(inode), nameKey, treeChangedNanos);
-        node.changedByOthersNanos = treeChangedByOthersNanos;
-        return node;
-    }
-
-    private long key(Name name) {
-        return isByName ? name.key() : 0;
+        return new KnownNode(id, inode, locations.apply(inode), nameKey, treeChangedByOthersNanos);
     }
 
     /** Removes lookups: the kernel has forgotten them, or one was not reported after all. */
@@ -182,7 +169,7 @@ final class KnownNodes {
 
     /** The node by which the kernel knows an inode under a name, or null. */
     KnownNode get(long inode, Name name) {
-        long nameKey = key(name);
+        long nameKey = name.key();
         KnownNode node = nodes.get(inode);
         return node != null && node.nameKey == nameKey ? node : alias(inode, nameKey);
     }
@@ -196,7 +183,7 @@ final class KnownNodes {
     /** Notes that the kernel has moved a node to another name by itself. */
     void renamed(KnownNode node, Name to) {
         node.renamed(to);
-        node.nameKey = key(to);
+        node.nameKey = to.key();
     }
 
     /**

@@ -46,13 +46,10 @@ final class NodeRequests {
         for (int i = 0; ; i++) {
             long changes = cache.changes.get();
             int result = operations.status(at, context.status);
-            if (result == -Errnos.ENOENT && cache.mayCacheMissing(name)) {
-                cache.recordMissing(name);
-            }
             KnownNode node = result == 0 ? lookedUp(context, name) : null;
             boolean isSure = cache.changes.get() == changes;
             if (isSure || i == TRIES_MAX) {
-                return answer(context, name, result, node, isSure);
+                return answer(context, result, node, isSure);
             }
             if (node != null) {
                 cache.known.forget(node.id, 1);
@@ -65,16 +62,11 @@ final class NodeRequests {
     }
 
     // If the tree kept changing during the lookup, the result is returned but not cached.
-    private int answer(
-            RequestContext context, Name name, int result, KnownNode node, boolean isSure) {
+    private int answer(RequestContext context, int result, KnownNode node, boolean isSure) {
         if (node != null) {
             long nameSeconds = isSure ? cache.nameSeconds(node) : 0;
             long statusSeconds = isSure ? cache.statusSeconds(node) : 0;
             context.reply.putEntry(node.id, nameSeconds, context.status, statusSeconds);
-            return 0;
-        }
-        if (result == -Errnos.ENOENT && isSure && cache.mayCacheMissing(name)) {
-            context.reply.putNoEntry(Reply.FOREVER);
             return 0;
         }
         return result;
@@ -130,14 +122,7 @@ final class NodeRequests {
     }
 
     int makeDirectory(RequestContext context) {
-        boolean isLock = operations.isNeverCached(cache.known.inode(context.request.node()));
-        int result = create(context, NodeType.DIRECTORY);
-        // The new holder of the lock may rely on seeing everything that happened before.
-        if (result == 0 && isLock && !notifier.isIdle()) {
-            notifier.answerAfterAll(context.keepAnswer());
-            return RequestContext.NO_ANSWER;
-        }
-        return result;
+        return create(context, NodeType.DIRECTORY);
     }
 
     private int create(RequestContext context, NodeType type) {

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -24,9 +25,9 @@ import org.jpmxcfs.fuse.mount.kernel.protocol.Negotiation;
  * @param isMember whether it shows the tree of a cluster
  * @param isKilled whether the process was killed, so that nothing is known of what follows
  * @param nodes the nodes that it knows
- * @param missing the names whose absence it may have cached
  * @param answers that clients get once the kernel was notified of the changes before them
  */
+@JsonIgnoreProperties("missing") // older versions write it; empty where the rest fits this one
 record PassedMount(
         String point,
         String mountId,
@@ -35,7 +36,6 @@ record PassedMount(
         boolean isMember,
         boolean isKilled,
         List<Node> nodes,
-        List<Name> missing,
         List<byte[]> answers) {
     private static final JsonMapper JSON =
             JsonMapper.builder()
@@ -74,8 +74,7 @@ record PassedMount(
     }
 
     PassedMount with(List<Node> known) {
-        return new PassedMount(
-                point, mountId, agreed, names, isMember, isKilled, known, missing, answers);
+        return new PassedMount(point, mountId, agreed, names, isMember, isKilled, known, answers);
     }
 
     OwnMount own() {

@@ -54,11 +54,6 @@ final class RequestContext {
         return new Caller(request.uid(), request.pid(), hasChanged);
     }
 
-    /** Completes the answer and returns a copy, to be sent later. */
-    byte[] keepAnswer() {
-        return keepAnswer(reply.finish(request.unique()));
-    }
-
     /** A copy of a complete answer of {@code size} bytes, to be sent later. */
     byte[] keepAnswer(int size) {
         byte[] answer = new byte[size];

@@ -81,8 +81,7 @@ final class FakeKernel implements AutoCloseable {
         }
         socket = ends[0];
         device = new FuseDevice(ends[1]);
-        NameCaching names = changes == ChangeScope.SHARED ? NameCaching.PRESENT : NameCaching.ALL;
-        notifier = new Notifier(device, true, names.isByEpoch());
+        notifier = new Notifier(device);
         tree =
                 new ServedTree(
                         changes,
@@ -92,7 +91,7 @@ final class FakeKernel implements AutoCloseable {
                             KernelCache cache =
                                     new KernelCache(
                                             settings.operations(),
-                                            names,
+                                            NameCaching.PRESENT,
                                             notifier,
                                             nanos::get,
                                             KillNotes.none());

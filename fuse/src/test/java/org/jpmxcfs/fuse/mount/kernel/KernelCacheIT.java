@@ -326,13 +326,12 @@ class KernelCacheIT {
     @Test
     void shouldForgetNodesWhenTheKernelDoes() {
         // given
-        look("ls -l . dir");
+        look("ls -l . dir; stat dir/file");
         int before = served.served().cache.known.count();
 
         // when
         change(new Mutation.Delete(Location.of("dir/file")));
-        served.awaitTold();
-        client("ls -l dir");
+        client("stat dir/file 2>&1 || true");
 
         // then
         Until.holds(

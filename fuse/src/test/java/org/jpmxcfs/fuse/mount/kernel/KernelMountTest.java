@@ -180,20 +180,6 @@ class KernelMountTest {
         }
     }
 
-    @Test
-    void shouldKeepItsIdUnderAllNamesIfNoOtherNodeRenames() throws IOException {
-        try (FakeKernel kernel = kernel(ChangeScope.OWN)) {
-            // given
-            long file = kernel.lookUp("old");
-
-            // when
-            rename(kernel, "old", "new");
-
-            // then
-            assertEquals(file, kernel.lookUp("new"));
-        }
-    }
-
     /** Otherwise the file would begin with one text and end with the other. */
     @Test
     void shouldTruncateAFileThatAnotherNodeHasCreatedFirst() throws IOException {

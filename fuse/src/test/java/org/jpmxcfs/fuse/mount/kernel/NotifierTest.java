@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.List;
+import org.jpmxcfs.fuse.it.Until;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class NotifierTest {
     private final Notifier notifier;
 
     NotifierTest() throws IOException {
-        notifier = new Notifier(device, true, false);
+        notifier = new Notifier(device);
     }
 
     @Test
@@ -51,44 +52,18 @@ class NotifierTest {
         assertFalse(notifier.noteLoss(NAME));
     }
 
-    /** Inside the kernel, the notice waits until the client has this answer. */
+    /** Otherwise the answer to a change that is under way would wait for the next process. */
     @Test
-    void shouldAnswerAClientThatTakesALockBeforeANoticeAboutAnotherLock() {
+    void shouldHoldBackNoAnswerAfterAStopWithNothingToSend() {
         // given
-        notifier.ownChangeBegins(NAME);
-        notifier.invalidateLock(new Name(1, "other"));
+        notifier.answerAfterNodes(new byte[16]);
+        Until.holds("it is sent", notifier::areNodesUpToDate);
 
         // when
-        notifier.answerAfterAll(new byte[1]);
+        assertTrue(notifier.stop());
 
         // then
-        while (!notifier.isIdle()) {
-            LockSupport.parkNanos(1000);
-        }
-        assertEquals(0, device.noticeCount());
-        notifier.ownChangeEnds(NAME);
-        while (device.noticeCount() == 0) {
-            LockSupport.parkNanos(1000);
-        }
-    }
-
-    @Test
-    void shouldNotNotifyOfANameWhileAClientChangesItsDirectory() {
-        // given
-        notifier.ownChangeBegins(NAME);
-        notifier.ownChangeBegins(new Name(1, "other"));
-
-        // when
-        notifier.invalidateName(NAME);
-        notifier.invalidateName(new Name(2, "elsewhere"));
-        notifier.ownChangeEnds(NAME);
-
-        // then
-        assertEquals(0, device.noticeCount());
-        notifier.ownChangeEnds(new Name(1, "other"));
-        while (!notifier.isIdle()) {
-            LockSupport.parkNanos(1000);
-        }
-        assertEquals(2, device.noticeCount());
+        assertTrue(notifier.areNodesUpToDate());
+        assertEquals(List.of(), notifier.waitingAnswers());
     }
 }

@@ -18,7 +18,7 @@ class PassedMountTest {
                     "/etc/pve",
                     "29",
                     new Negotiation(45, 0x18_4044_7029L),
-                    NameCaching.ALL,
+                    NameCaching.PRESENT,
                     false,
                     false,
                     List.of(
@@ -31,25 +31,33 @@ class PassedMountTest {
                                     1,
                                     new Name(1, "f\u00fc"),
                                     new RemovedNode(7, false, 99, new byte[] {'x'}))),
-                    List.of(new Name(1, "no")),
                     List.of(new byte[] {'a'}));
 
     /** A process of one version reads what another version has written, or refuses it. */
     private static final String FORM =
             """
             {"point":"/etc/pve","mountId":"29","agreed":{"minor":45,"flags":104157442089},\
-            "names":"ALL","isMember":false,"isKilled":false,"nodes":[\
+            "names":"PRESENT","isMember":false,"isKilled":false,"nodes":[\
             {"id":1,"inode":1,"nameKey":0,"lookups":1,"opens":0,\
             "name":null,"left":null},\
             {"id":7,"inode":7,"nameKey":0,"lookups":2,"opens":1,\
             "name":{"directory":1,"name":"f\u00fc"},\
             "left":{"inode":7,"isDirectory":false,"mtime":99,"content":"eA=="}}],\
-            "missing":[{"directory":1,"name":"no"}],"answers":["YQ=="]}""";
+            "answers":["YQ=="]}""";
 
     @Test
     void shouldKeepItsForm() throws IOException {
         assertEquals(FORM, new String(MOUNT.toBytes(), StandardCharsets.UTF_8));
         assertEquals(FORM, new String(PassedMount.of(MOUNT.toBytes()).toBytes(), "UTF-8"));
+    }
+
+    @Test
+    void shouldReadTheFormThatListedMissingNames() throws IOException {
+        String older = FORM.replace("\"answers\"", "\"missing\":[],\"answers\"");
+
+        PassedMount read = PassedMount.of(older.getBytes(StandardCharsets.UTF_8));
+
+        assertEquals(FORM, new String(read.toBytes(), StandardCharsets.UTF_8));
     }
 
     @Test
@@ -62,6 +70,7 @@ class PassedMountTest {
         for (String other :
                 List.of(
                         "jpm\1\0\b/etc/pve", // before it was JSON
+                        FORM.replace("PRESENT", "ALL"), // the kernel has cached missing names
                         FORM.replace("\"opens\"", "\"opened\""),
                         FORM.replace(",\"opens\":1", ""))) {
             IOException refusal =

@@ -78,10 +78,9 @@ class RepeatedRequestTest {
                         directory.toString(),
                         null,
                         new Negotiation(Negotiation.MINOR_MAX, 0),
-                        NameCaching.of(ChangeScope.OWN, KernelVersion.RUNNING),
+                        NameCaching.of(KernelVersion.RUNNING),
                         false,
                         false,
-                        List.of(),
                         List.of(),
                         List.of())
                 .toBytes();

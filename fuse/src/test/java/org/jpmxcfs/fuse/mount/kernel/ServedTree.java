@@ -285,9 +285,7 @@ final class ServedTree implements AutoCloseable {
 
     /** Whether the kernel was notified of all changes that an answer waits for. */
     boolean isTold() {
-        return settings.changes() == ChangeScope.SHARED
-                ? mount.notifier.areNodesUpToDate()
-                : mount.notifier.isIdle();
+        return mount.notifier.areNodesUpToDate();
     }
 
     /** Waits until the kernel knows of all changes. */

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -20,24 +19,6 @@ class SharedKernelCacheIT extends KernelCacheIT {
     @Override
     ChangeScope changes() {
         return ChangeScope.SHARED;
-    }
-
-    /** Here it does when the name is asked for again. */
-    @Test
-    @Override
-    void shouldForgetNodesWhenTheKernelDoes() {
-        // given
-        look("ls -l . dir; stat dir/file");
-        int before = served.served().cache.known.count();
-
-        // when
-        change(new Mutation.Delete(Location.of("dir/file")));
-        client("stat dir/file 2>&1 || true");
-
-        // then
-        Until.holds(
-                "the removed file is forgotten",
-                () -> before > served.served().cache.known.count());
     }
 
     /** Where both names lead to one node, the kernel says by itself that it is done. */

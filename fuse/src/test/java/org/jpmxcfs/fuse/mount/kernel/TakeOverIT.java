@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TakeOverIT {
     private static final int HANDOVERS = 20;
     private static final int COMPUTED = 5; // a file and four links
+    private static final KernelVersion PROXMOX_8 = KernelVersion.of("6.8.12-17-pve");
 
     private ServedTree served;
     private Path place;
@@ -82,17 +83,60 @@ class TakeOverIT {
         assertTrue(served.change(mutation).isDone(), mutation::toString);
     }
 
-    /** The kernel of this machine, and for a member of a cluster also those of Proxmox VE 9. */
+    /** A kernel for each way to cache names: this machine's, and those of Proxmox VE 9. */
     static Stream<Arguments> kernels() {
         return Stream.of(
-                Arguments.of(ChangeScope.OWN, KernelVersion.RUNNING),
-                Arguments.of(ChangeScope.SHARED, KernelVersion.RUNNING),
-                Arguments.of(ChangeScope.SHARED, KernelVersion.of("6.17.13-1-pve")),
-                Arguments.of(ChangeScope.SHARED, KernelVersion.of("6.14.11-4-pve")));
+                        KernelVersion.RUNNING,
+                        KernelVersion.of("6.17.13-1-pve"),
+                        KernelVersion.of("6.14.11-4-pve"))
+                .flatMap(TakeOverIT::aloneAndAsMember);
+    }
+
+    /** Also that of Proxmox VE 8, on which a mount does not outlive a kill. */
+    static Stream<Arguments> allKernels() {
+        return Stream.concat(kernels(), aloneAndAsMember(PROXMOX_8));
+    }
+
+    private static Stream<Arguments> aloneAndAsMember(KernelVersion kernel) {
+        return Stream.of(
+                Arguments.of(ChangeScope.OWN, kernel), Arguments.of(ChangeScope.SHARED, kernel));
+    }
+
+    /** The client holds the lock of its directory until it has an answer. */
+    @ParameterizedTest
+    @MethodSource("allKernels")
+    void shouldServeAClientThatChangesNamesDuringEachHandover(
+            ChangeScope changes, KernelVersion kernel) throws Exception {
+        // given
+        mount(changes, kernel);
+        ask("mkdir dir");
+        tell(
+                """
+                perl -e 'until (-e "../enough") {
+                    open(F, ">", "dir/new") && close(F) && rename("dir/new", "dir/file") or die $!;
+                } print "served\\n"'""");
+
+        // when
+        for (int i = 0; i < HANDOVERS; i++) {
+            long before = served.tree().appliedIndex();
+            Until.holds("the client goes on", () -> served.tree().appliedIndex() > before + 2);
+            served.handOver(() -> {});
+        }
+
+        // then
+        Files.createFile(place.resolve("enough"));
+        assertEquals("served|", hear());
+    }
+
+    @Test
+    void shouldEndWithItsProcessWhereTheKernelRepeatsNoRequests() throws Exception {
+        mountWithNotes(ChangeScope.OWN, PROXMOX_8);
+
+        assertEquals(Optional.empty(), served.served().passedIfKilled());
     }
 
     @ParameterizedTest
-    @MethodSource("kernels")
+    @MethodSource("allKernels")
     void shouldServeWhatIsOpenAsBefore(ChangeScope changes, KernelVersion kernel) throws Exception {
         mount(changes, kernel);
         // given

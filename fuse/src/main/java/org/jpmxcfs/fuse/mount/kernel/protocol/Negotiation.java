@@ -41,7 +41,6 @@ public record Negotiation(int minor, long flags) {
     private static final long MAX_PAGES = 1 << 22;
     private static final long CACHE_LINKS = 1 << 23;
     private static final long EXTENDED = 1 << 30;
-    private static final long EXPIRE_ONLY = 1L << 35;
     private static final long DIRECT_MAPPED = 1L << 36;
     private static final long ANSWER_LIMITED = 1L << 42; // Linux 6.15
 
@@ -56,7 +55,6 @@ public record Negotiation(int minor, long flags) {
                     | MAX_PAGES
                     | CACHE_LINKS
                     | EXTENDED
-                    | EXPIRE_ONLY
                     | DIRECT_MAPPED
                     | ANSWER_LIMITED;
 
@@ -82,11 +80,6 @@ public record Negotiation(int minor, long flags) {
     /** Whether the kernel supports everything that is required. */
     public boolean isEnough() {
         return minor >= MINOR_MIN && (flags & MAX_PAGES) != 0;
-    }
-
-    /** Whether a name can be marked as expired without evicting it. */
-    public boolean canExpireNames() {
-        return (flags & EXPIRE_ONLY) != 0;
     }
 
     /** These features without listings that include attributes. */

@@ -20,12 +20,6 @@ public final class Reply {
     /** Reads and writes of the open file bypass the page cache. */
     public static final int OPEN_DIRECT = 1;
 
-    /** The cached pages or listing are still valid. */
-    public static final int OPEN_KEEP_CACHE = 1 << 1;
-
-    /** The kernel may cache the listing. */
-    public static final int OPEN_CACHE_LISTING = 1 << 3;
-
     /** The kernel need not report closed descriptors. */
     public static final int OPEN_NO_FLUSH = 1 << 5;
 
@@ -88,17 +82,9 @@ public final class Reply {
         put(status);
     }
 
-    /**
-     * LOOKUP: the name does not exist, which the kernel may cache for this time. In READDIRPLUS,
-     * the kernel looks the name up when it needs the node.
-     */
-    public void putNoEntry(long nameSeconds) {
-        bytes.putLong(0);
-        bytes.putLong(0);
-        bytes.putLong(nameSeconds);
-        bytes.putLong(0);
-        bytes.putLong(0);
-        fill(ATTRIBUTES_BYTES);
+    /** READDIRPLUS: the kernel looks the name up when it needs the node. */
+    public void putNoEntry() {
+        fill(ENTRY_BYTES);
     }
 
     /** GETATTR, SETATTR. */

@@ -145,7 +145,6 @@ class FuseRequestTest {
         // then
         assertEquals(7, Negotiation.major(request));
         assertTrue(agreed.isEnough());
-        assertTrue(agreed.canExpireNames());
         assertEquals(Math.min(Negotiation.minor(request), Negotiation.MINOR_MAX), agreed.minor());
     }
 

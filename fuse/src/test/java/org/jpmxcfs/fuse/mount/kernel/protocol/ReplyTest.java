@@ -58,7 +58,7 @@ class ReplyTest {
         reply.putUsage(new TreeUsage(1, 1, 1, 1));
         assertEquals(16 + 80, reply.finish(1));
         reply.begin();
-        reply.putNoEntry(1);
+        reply.putNoEntry();
         assertEquals(16 + 128, reply.finish(1));
         reply.begin();
         new Negotiation(45, 0).put(reply);
@@ -99,20 +99,11 @@ class ReplyTest {
     }
 
     @Test
-    void shouldTerminateTheNameInANotice() {
+    void shouldBuildNoticesOfTheKernelsSizes() {
         // given
         Notice notice = new Notice(bytes);
 
-        // when
-        int size = notice.nameChanged(1, "abc", true);
-
-        // then
-        assertEquals(16 + 16 + 4, size);
-        assertEquals(3, bytes.getInt(4));
-        assertEquals(0, bytes.getLong(8));
-        assertEquals(3, bytes.getInt(24));
-        assertEquals(1, bytes.getInt(28));
-        assertEquals(0, bytes.get(35));
+        // when, then
         assertEquals(16 + 24, notice.nodeChanged(1));
         assertEquals(16 + 24, notice.nodeGone(7));
         assertEquals(9, bytes.getInt(4));
