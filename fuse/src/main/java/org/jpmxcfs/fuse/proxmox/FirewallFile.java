@@ -92,6 +92,16 @@ public final class FirewallFile {
         return file;
     }
 
+    /** The section that a line begins, in lower case: {@code rules}, or {@code ipset NAME}. */
+    public static Optional<String> sectionIn(String line) {
+        Matcher header = HEADER.matcher(line.strip().toLowerCase(Locale.ROOT));
+        if (!header.matches()) {
+            return Optional.empty();
+        }
+        String named = header.group(2) + " " + header.group(3);
+        return Optional.of(header.group(1) == null ? named : header.group(1));
+    }
+
     /** Adds a line; returns why Proxmox ignores it, or the empty text. */
     private String add(String section, String name, String line, int number) {
         String content = line.replaceFirst("\\s*#.*", "");

@@ -166,6 +166,23 @@ public final class SectionFile {
         return line.endsWith("\n") ? line : line + "\n";
     }
 
+    /** The section that a line begins, if it is a header. */
+    public static Optional<Section> headerIn(String line) {
+        String text =
+                line.substring(line.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0);
+        return HEADER.matcher(text).matches()
+                ? Optional.of(Section.of(List.of(text)))
+                : Optional.empty();
+    }
+
+    /** The name and the value in a line, if it is a property. */
+    public static Optional<Map.Entry<String, String>> propertyIn(String line) {
+        Matcher property = PROPERTY.matcher(line);
+        return property.matches()
+                ? Optional.of(Map.entry(property.group(1), property.group(2)))
+                : Optional.empty();
+    }
+
     /** The items of a list in a property. Proxmox accepts several separators. */
     public static List<String> items(String list) {
         return Arrays.stream(list.split("[,;\\s]+")).filter(item -> !item.isEmpty()).toList();

@@ -1,0 +1,73 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An object, or one section of it, that differs between two versions.
+ *
+ * @param settings those that differ; all of them for an object that was added or removed
+ */
+public record ObjectChange(ObjectKey key, Effect effect, List<SettingChange> settings) {
+    /** An {@link ObjectKey#isImplicit implicit} object is only ever changed. */
+    public enum Effect {
+        ADDED,
+        REMOVED,
+        CHANGED
+    }
+
+    public ObjectChange {
+        settings = List.copyOf(settings);
+    }
+
+    public Optional<SettingChange> setting(String name) {
+        return settings.stream().filter(setting -> setting.name().equals(name)).findFirst();
+    }
+
+    /** What differs between two sets of objects, those of the later one first. */
+    public static List<ObjectChange> between(
+            Map<ObjectKey, ConfigObject> before, Map<ObjectKey, ConfigObject> after) {
+        List<ObjectChange> changes = new ArrayList<>();
+        for (ObjectKey key : union(after.keySet(), before.keySet())) {
+            ConfigObject old = before.get(key);
+            ConfigObject next = after.get(key);
+            if (old == null || !old.equals(next)) {
+                changes.add(
+                        new ObjectChange(key, effect(key, old, next), differing(key, old, next)));
+            }
+        }
+        return changes;
+    }
+
+    private static Effect effect(ObjectKey key, ConfigObject old, ConfigObject next) {
+        if (key.isImplicit() || (old != null && next != null)) {
+            return Effect.CHANGED;
+        }
+        return old == null ? Effect.ADDED : Effect.REMOVED;
+    }
+
+    private static List<SettingChange> differing(
+            ObjectKey key, ConfigObject old, ConfigObject next) {
+        Map<String, String> before = old == null ? Map.of() : old.settings();
+        Map<String, String> after = next == null ? Map.of() : next.settings();
+        List<SettingChange> changes = new ArrayList<>();
+        for (String name : union(after.keySet(), before.keySet())) {
+            Optional<String> from = Optional.ofNullable(before.get(name));
+            Optional<String> to = Optional.ofNullable(after.get(name));
+            if (!from.equals(to)) {
+                changes.add(new SettingChange(name, ValueForm.of(key.kind(), name), from, to));
+            }
+        }
+        return changes;
+    }
+
+    private static <T> Set<T> union(Set<T> first, Set<T> second) {
+        Set<T> all = new LinkedHashSet<>(first);
+        all.addAll(second);
+        return all;
+    }
+}

@@ -1,0 +1,73 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names an object, or one section of it.
+ *
+ * @param name the id of a guest, storage or user; empty for the datacenter and its firewall
+ * @param section empty for the object itself. A guest also has {@link #PENDING}, {@code
+ *     special:NAME} and {@code snapshot NAME}. A firewall has only sections: {@code options},
+ *     {@code rules}, {@code aliases}, {@code ipset NAME} and {@code group NAME}.
+ */
+public record ObjectKey(ObjectKind kind, String name, String section) {
+    /** The section with the changes that wait for a restart of the guest. */
+    public static final String PENDING = "pending";
+
+    /** Begins the name of the section of a snapshot. */
+    public static final String SNAPSHOT = "snapshot ";
+
+    private static final Pattern OF_GUEST =
+            Pattern.compile("(?:/vms/)?([1-9]\\d{0,9})(?:-\\d+| \\S+)?");
+
+    public ObjectKey(ObjectKind kind, String name) {
+        this(kind, name, "");
+    }
+
+    public ObjectKey withSection(String other) {
+        return new ObjectKey(kind, name, other);
+    }
+
+    public boolean isSnapshot() {
+        return section.startsWith(SNAPSHOT);
+    }
+
+    /**
+     * Whether nobody creates or removes it: it is there exactly while it has a setting. Such are
+     * the datacenter, a permission, and the pending changes of a guest.
+     */
+    public boolean isImplicit() {
+        if (kind.isGuest()) {
+            return !section.isEmpty() && !isSnapshot();
+        }
+        if (kind.isFirewall()) {
+            return !section.contains(" "); // IP sets and groups have names
+        }
+        return kind == ObjectKind.DATACENTER
+                || kind == ObjectKind.NODE
+                || kind == ObjectKind.PERMISSION;
+    }
+
+    /** The id of the guest that it is or belongs to, as its firewall and its HA entry do. */
+    public OptionalLong guest() {
+        return switch (kind) {
+            case VM, CONTAINER, GUEST_FIREWALL, HA_RESOURCE, REPLICATION, PERMISSION -> {
+                Matcher id = OF_GUEST.matcher(name);
+                yield id.matches()
+                        ? OptionalLong.of(Long.parseLong(id.group(1)))
+                        : OptionalLong.empty();
+            }
+            default -> OptionalLong.empty();
+        };
+    }
+
+    /** Such as {@code storage nas} or {@code vm 103 snapshot before-upgrade}. */
+    @Override
+    public String toString() {
+        return kind.label()
+                + (name.isEmpty() ? "" : " " + name)
+                + (section.isEmpty() ? "" : " " + section);
+    }
+}
