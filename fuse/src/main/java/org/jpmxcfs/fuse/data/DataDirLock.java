@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.machine.HiddenFiles;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.author.Processes;
@@ -180,7 +180,7 @@ public final class DataDirLock implements AutoCloseable {
         return note(data).stream()
                 .skip(1)
                 .map(Path::of)
-                .filter(at -> MountPoints.isMounted(at) || HiddenFiles.areApart(at))
+                .filter(at -> MountPoints.isMounted(at) || DaemonSockets.hasDaemon(at))
                 .findFirst();
     }
 

@@ -9,6 +9,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jpmxcfs.fuse.control.ControlServer;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.baseline.BaselineMonitor;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
@@ -16,7 +19,7 @@ import org.jpmxcfs.fuse.history.trial.TrialWatch;
 import org.jpmxcfs.fuse.http.MetricsServer;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
-import org.jpmxcfs.fuse.machine.HiddenFiles;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.author.Processes;
@@ -34,8 +37,11 @@ import org.jpmxcfs.fuse.proxmox.FindingsFile;
 import org.jpmxcfs.fuse.proxmox.ObservedFiles;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.qb.QbConfig;
 import org.slf4j.Logger;
@@ -61,6 +67,8 @@ final class NodeServices extends NodePart {
     private final Optional<ChangeReporter> reporter;
     private final Optional<Page> page;
     private final Optional<RetriedServer> metrics;
+    private final Handlers handlers = new Handlers();
+    private final ControlServer control;
     private Optional<ToolsServer> tools = Optional.empty();
 
     /**
@@ -112,6 +120,21 @@ final class NodeServices extends NodePart {
                                                 MetricsServer.url(address),
                                                 () -> serveMetrics(address),
                                                 notices));
+        addHandlers();
+        control = new ControlServer(DaemonSockets.of(config.place()), handlers);
+    }
+
+    /** The one handler of each request. */
+    private void addHandlers() {
+        handlers.answer(Request.Status.class, request -> status());
+        handlers.answer(Request.AllowLogin.class, this::allowLogin);
+        handlers.carryOut(Request.Flush.class, request -> flush());
+        handlers.carryOut(Request.MountReadOnly.class, this::mountReadOnly);
+        handlers.carryOut(Request.Verify.class, request -> engine.ordering().verify());
+        handlers.carryOut(Request.MoveLeader.class, request -> engine.ordering().moveLeader());
+        handlers.carryOut(
+                Request.Connect.class, request -> engine.ordering().connectAt(request.addresses()));
+        handlers.requireComplete();
     }
 
     /** Starts all services; the mount answers when this returns. */
@@ -121,9 +144,8 @@ final class NodeServices extends NodePart {
         reporter.ifPresent(this::started);
         if (mount.isPresent()) {
             serveFiles(mount.get());
-        } else {
-            started(HiddenFiles.serve(config.place(), hiddenFiles()));
         }
+        started(control).start(mount.isPresent());
         // Work that reads the journal must not delay clients.
         reporter.ifPresent(ChangeReporter::start);
         storage.tree().listeners().add(trials);
@@ -172,25 +194,6 @@ final class NodeServices extends NodePart {
         started(mount.mount(operations, engine, storage.tree().listeners()));
     }
 
-    private HiddenFiles.Source hiddenFiles() {
-        VirtualFiles files = computedFiles();
-        return new HiddenFiles.Source() {
-            @Override
-            public byte[] read(String name) {
-                VirtualFile file = files.find(name);
-                return file == null ? null : file.content();
-            }
-
-            @Override
-            public boolean write(String name, byte[] bytes, int pid) {
-                VirtualFile file = files.find(name);
-                return file != null
-                        && file.isWritable()
-                        && file.write(bytes, processes.of(ROOT, pid, () -> name)) >= 0;
-            }
-        };
-    }
-
     private VirtualFiles computedFiles() {
         List<VirtualFile> files =
                 new ArrayList<>(
@@ -207,55 +210,56 @@ final class NodeServices extends NodePart {
                                 new RrdFile(() -> Names.toBytes(engine.entries().samplesText())),
                                 new DebugFile(),
                                 findings,
-                                new StatusFile(this::status, this::command)));
-        page.ifPresent(files::add);
+                                new StatusFile(this::status)));
         files.addAll(answers.apply(new NodeView(this::status, engine.files(), findings::content)));
         return new VirtualFiles(files);
     }
 
-    /** Carries out a command that root has written to the status file; false if it fails. */
-    private boolean command(String word) {
-        if (word.startsWith("mount-read-only ")) {
-            String[] words = word.split(" ", 3);
-            return mountReadOnly(words[1], Path.of(words[2]));
+    private Request.WebAddress allowLogin(Request.AllowLogin request) throws RefusedException {
+        if (page.isEmpty()) {
+            throw new RefusedException(
+                    "the daemon serves no web UI", "start it with the option --web");
         }
-        if (!word.equals("flush")) {
-            return engine.ordering().command(word);
-        }
+        Author user = processes.of(ROOT, request.processId(), () -> "");
+        return page.get().allowLogin(request.codeHash(), user);
+    }
+
+    private void flush() throws RefusedException {
         try {
             storage.materializer().flush();
-            return true;
-        } catch (IOException logged) {
-            return false;
+        } catch (IOException failed) {
+            throw new RefusedException(
+                    "the newest changes cannot be written to the database: "
+                            + FailureText.of(failed),
+                    "'jpmxcfs db backup' has them from the journal");
         }
     }
 
     /** Shows the tree also there, until that is unmounted or the node stops. */
-    private boolean mountReadOnly(String group, Path point) {
-        NodeConfig.Mount settings =
-                new NodeConfig.Mount(point, group, ChmodPolicy.STRICT, false, Binding.AUTO);
-        try {
-            ReadOnlyMount mount =
-                    started(
-                            ReadOnlyMount.of(
-                                    settings,
-                                    ChangeScope.ELSEWHERE,
-                                    storage::tree,
-                                    computedFiles(),
-                                    config.nodeName()));
-            DaemonThreads.create(
-                            "read-only-mount",
-                            () -> {
-                                mount.awaitStop();
-                                stop(mount);
-                            })
-                    .start();
-            LOG.info("{}: mounted read-only", point);
-            return true;
-        } catch (IOException refused) {
-            LOG.error("not mounted: {}", refused.getMessage());
-            return false;
+    private void mountReadOnly(Request.MountReadOnly request) throws IOException {
+        Path point = Path.of(request.mountPoint());
+        if (!point.isAbsolute()) {
+            throw new RefusedException(point + " is a relative path", "give an absolute one");
         }
+        NodeConfig.Mount settings =
+                new NodeConfig.Mount(
+                        point, request.group(), ChmodPolicy.STRICT, false, Binding.AUTO);
+        ReadOnlyMount mount =
+                started(
+                        ReadOnlyMount.of(
+                                settings,
+                                ChangeScope.ELSEWHERE,
+                                storage::tree,
+                                computedFiles(),
+                                config.nodeName()));
+        DaemonThreads.create(
+                        "read-only-mount",
+                        () -> {
+                            mount.awaitStop();
+                            stop(mount);
+                        })
+                .start();
+        LOG.info("{}: mounted read-only", point);
     }
 
     private Runnable serveMetrics(InetSocketAddress address) throws IOException {
@@ -286,7 +290,8 @@ final class NodeServices extends NodePart {
                         config.data().toString(),
                         ProcessHandle.current().pid(),
                         startMillis / 1000,
-                        config.storage().durability().name().toLowerCase(Locale.ROOT)),
+                        config.storage().durability().name().toLowerCase(Locale.ROOT),
+                        config.mount().isPresent()),
                 null,
                 engine.isQuorate(),
                 engine.ordering().sequencer().trouble().orElse(""),
@@ -299,6 +304,7 @@ final class NodeServices extends NodePart {
                 reporter.map(ChangeReporter::status).orElse(null),
                 page.map(served -> served.server().status()).orElse(null),
                 metrics.map(RetriedServer::status).orElse(null),
+                control.status(),
                 engine.ordering().status());
     }
 

@@ -2,27 +2,24 @@ package org.jpmxcfs.fuse.node;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.http.TlsIdentity;
 import org.jpmxcfs.fuse.http.access.OpenSecrets;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.http.page.WebServer;
-import org.jpmxcfs.fuse.mount.virtual.HiddenFile;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The page of a node. The hidden file {@code .jpmxcfs-web} contains its address and takes login
- * codes; only root can write it.
- */
-final class Page implements HiddenFile {
+/** The web UI of a node: its server, its certificate, and the codes of login links. */
+final class Page {
     private static final Logger LOG = LoggerFactory.getLogger(Page.class);
 
     private final InetSocketAddress address;
@@ -112,25 +109,17 @@ final class Page implements HiddenFile {
         return issued;
     }
 
-    @Override
-    public String name() {
-        return ".jpmxcfs-web";
-    }
-
-    @Override
-    public byte[] content() {
-        return (url(address) + "\n").getBytes(StandardCharsets.US_ASCII);
-    }
-
-    @Override
-    public boolean isWritable() {
-        return true;
-    }
-
-    /** Takes a code while the page is served: the link may lead to another program otherwise. */
-    @Override
-    public int write(byte[] bytes, Author by) {
-        String line = new String(bytes, StandardCharsets.US_ASCII).strip();
-        return server.isServing() && codes.add(line, by) ? bytes.length : -1;
+    /** Takes a code while the web UI is served: the link may lead to another program otherwise. */
+    Request.WebAddress allowLogin(String codeHash, Author by) throws RefusedException {
+        if (!server.isServing()) {
+            throw new RefusedException(
+                    "the web UI is not served: " + server.status().trouble(), "");
+        }
+        if (!codes.add(codeHash, by)) {
+            throw new RefusedException(
+                    "the hash of the code is malformed",
+                    "send its SHA-256 as 64 hexadecimal digits");
+        }
+        return new Request.WebAddress(url(address));
     }
 }

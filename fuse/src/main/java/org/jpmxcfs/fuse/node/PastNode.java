@@ -35,7 +35,7 @@ public final class PastNode {
                             List.of(
                                     new GuestsFile(tree::guests),
                                     new ClusterLogFile(count -> tree.clusterLog().newest(count)),
-                                    new StatusFile(() -> status(config, tree), null))),
+                                    new StatusFile(() -> status(config, tree)))),
                     config.nodeName());
         } catch (IOException e) {
             throw e instanceof UserException known ? known : new UserException(e);
@@ -51,8 +51,10 @@ public final class PastNode {
                         config.data().toString(),
                         ProcessHandle.current().pid(),
                         null,
-                        null),
+                        null,
+                        true),
                 tree.appliedIndex(),
+                null,
                 null,
                 null,
                 null,

@@ -1,22 +1,16 @@
 package org.jpmxcfs.fuse.node;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.mount.virtual.HiddenFile;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.log.model.Author;
 
 /**
- * The hidden file {@code .jpmxcfs}: the daemon's status as JSON for {@code jpmxcfs status}, and the
- * way for commands to reach the daemon.
- *
- * @param commands carries out a line that root has written; false when it means nothing, or cannot
- *     be done; null for a past state
+ * The hidden file {@code .jpmxcfs}: the daemon's status as JSON. It marks a mount of this program,
+ * and serves those who cannot use the socket: other users than root, and readers of a past state.
  */
-record StatusFile(Supplier<NodeStatus> status, Predicate<String> commands) implements HiddenFile {
+record StatusFile(Supplier<NodeStatus> status) implements HiddenFile {
     @Override
     public String name() {
         return MountPoints.STATUS_FILE;
@@ -25,16 +19,5 @@ record StatusFile(Supplier<NodeStatus> status, Predicate<String> commands) imple
     @Override
     public byte[] content() {
         return StatusJson.bytes(status.get());
-    }
-
-    @Override
-    public boolean isWritable() {
-        return commands != null;
-    }
-
-    @Override
-    public int write(byte[] bytes, Author by) {
-        String line = new String(bytes, StandardCharsets.UTF_8).strip();
-        return isWritable() && commands.test(line) ? bytes.length : -1;
     }
 }

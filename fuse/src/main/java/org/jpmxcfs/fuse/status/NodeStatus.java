@@ -19,6 +19,7 @@ import java.util.List;
  * @param audit the reports of changes with {@code --audit}; null without that option
  * @param web the server of {@code --web}; null without that option
  * @param metrics the server of {@code --metrics}; null without that option
+ * @param socket the socket for commands; null for a past state
  * @param order the engine that orders changes, and its state
  */
 public record NodeStatus(
@@ -35,12 +36,13 @@ public record NodeStatus(
         Audit audit,
         Server web,
         Server metrics,
+        Server socket,
         @JsonUnwrapped OrderStatus order) {
     private static final double DAY_MILLIS = Duration.ofDays(1).toMillis();
     private static final long TELLING_MILLIS = Duration.ofHours(1).toMillis();
 
     public NodeStatus {
-        daemon = daemon == null ? new Daemon("", null, "", "", 0, null, null) : daemon;
+        daemon = daemon == null ? new Daemon("", null, "", "", 0, null, null, null) : daemon;
         order = order == null ? new OrderStatus(null, null, null) : order;
     }
 
@@ -54,6 +56,7 @@ public record NodeStatus(
      * @param processId its process id; 0 if unknown
      * @param startTime its start, in seconds since 1970; null for a past state
      * @param durability the setting {@code --durability}; null for a past state
+     * @param hasMount false for an observer, a witness and a standby; null for an older daemon
      */
     public record Daemon(
             String node,
@@ -62,7 +65,8 @@ public record NodeStatus(
             String dataDir,
             long processId,
             Long startTime,
-            String durability) {
+            String durability,
+            Boolean hasMount) {
         public Daemon {
             node = node == null ? "" : node;
             mountPoint = mountPoint == null ? "" : mountPoint;
@@ -164,7 +168,7 @@ public record NodeStatus(
      */
     public record Audit(String socket, long index, String trouble) {}
 
-    /** An HTTP server of the node, and why it is not served; empty if it is. */
+    /** A server of the node, and why it is not served; empty if it is. */
     public record Server(String url, String trouble) {
         public Server {
             url = url == null ? "" : url;
@@ -211,6 +215,7 @@ public record NodeStatus(
         add(notes, "", audit == null ? null : audit.trouble);
         add(notes, "", web == null ? null : web.trouble);
         add(notes, "", metrics == null ? null : metrics.trouble);
+        add(notes, "commands cannot reach the daemon: ", socket == null ? null : socket.trouble);
         return notes;
     }
 

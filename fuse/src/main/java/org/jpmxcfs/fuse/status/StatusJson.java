@@ -31,6 +31,15 @@ public final class StatusJson {
 
     /** A status, or a part of one, as JSON. */
     public static byte[] bytes(Record status) {
+        return write(status);
+    }
+
+    /** A JSON tree as one line without its end. */
+    public static byte[] bytes(JsonNode json) {
+        return write(json);
+    }
+
+    private static byte[] write(Object status) {
         try {
             return JSON.writeValueAsBytes(status);
         } catch (JsonProcessingException impossible) {
@@ -65,6 +74,18 @@ public final class StatusJson {
             throw new IOException("it says nothing");
         }
         return status;
+    }
+
+    /** Reads a record from a part of a JSON tree. */
+    public static <T extends Record> T read(JsonNode json, Class<T> type) throws IOException {
+        if (!json.isObject()) {
+            throw new IOException("an object is expected");
+        }
+        return JSON.treeToValue(json, type);
+    }
+
+    public static JsonNode parse(byte[] json) throws IOException {
+        return JSON.readTree(json);
     }
 
     /** Reads what another program or an administrator may have changed; empty if it is damaged. */

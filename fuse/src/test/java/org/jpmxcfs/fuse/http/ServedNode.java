@@ -89,7 +89,7 @@ final class ServedNode implements AutoCloseable {
 
     private NodeStatus status() {
         return new NodeStatus(
-                new NodeStatus.Daemon("node1", "1", "/mnt", "/data", 1, 1L, "batch"),
+                new NodeStatus.Daemon("node1", "1", "/mnt", "/data", 1, 1L, "batch", true),
                 null,
                 true,
                 "",
@@ -101,6 +101,7 @@ final class ServedNode implements AutoCloseable {
                 null,
                 null,
                 new NodeStatus.Server("http://127.0.0.1:" + port, ""),
+                null,
                 null,
                 OrderStatus.alone("local"));
     }

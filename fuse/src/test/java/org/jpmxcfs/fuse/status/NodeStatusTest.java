@@ -56,7 +56,7 @@ class NodeStatusTest {
         // then
         String expected =
                 "{'node':'a','version':'1','mountPoint':'/m','dataDir':'/d','processId':7,"
-                        + "'startTime':5,'durability':'batch','quorate':true,'trouble':'',"
+                        + "'startTime':5,'durability':'batch','hasMount':true,'quorate':true,'trouble':'',"
                         + "'tree':{'version':1,'appliedIndex':2,'entries':3,'contentBytes':4,"
                         + "'guests':5,'checksum':'6'},"
                         + "'journal':{'firstIndex':1,'lastIndex':2,'syncedIndex':3,"
@@ -161,7 +161,7 @@ class NodeStatusTest {
 
     private static NodeStatus live(OrderStatus order) {
         return new NodeStatus(
-                new Daemon("a", "1", "/m", "/d", 7, 5L, "batch"),
+                new Daemon("a", "1", "/m", "/d", 7, 5L, "batch", true),
                 null,
                 true,
                 "",
@@ -173,6 +173,7 @@ class NodeStatusTest {
                 null,
                 new Audit("/dev/log", 2, ""),
                 new Server("http://127.0.0.1:5411", ""),
+                null,
                 null,
                 order);
     }

@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.cli.options.ServiceOptions;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
@@ -247,12 +248,7 @@ public final class MountCommand extends PrintingCommand {
                     "%s lies in the mount %s; name a directory outside"
                             .formatted(point, outer.get()));
         }
-        try {
-            running.command("mount-read-only %s %s".formatted(group, point));
-        } catch (IOException refused) {
-            throw new UserException(
-                    point + ": not mounted; the system log of the node says why", refused);
-        }
+        running.ask(new Request.MountReadOnly(point.toString(), group));
         String line =
                 "mounted on %s: read-only, node %s, data in %s"
                         .formatted(point, running.status().daemon().node(), data);

@@ -10,7 +10,7 @@ import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirLock;
-import org.jpmxcfs.fuse.machine.HiddenFiles;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.author.Processes;
@@ -46,17 +46,25 @@ public final class UmountCommand extends PrintingCommand {
             awaitEnd(path, answering(path).orElseThrow(() -> failure(path, Errno.EINVAL)));
             return;
         }
-        if (HiddenFiles.areApart(path) && LiveMount.at(path).isObserved()) {
+        // Its open files show the daemon, and only its answer that of a past state.
+        Optional<ProcessHandle> atWork = DataDirLock.daemonAt(path);
+        if (atWork.isEmpty() && isObserved(path)) {
             throw new UserException(
                     "%s: pmxcfs is mounted here, and jpmxcfs only observes it; stop them with 'systemctl stop pve-cluster jpmxcfs-observe'"
                             .formatted(path));
         }
-        // Its open files show the daemon, and only its answer that of a past state.
-        Optional<ProcessHandle> atWork = DataDirLock.daemonAt(path);
         Optional<ProcessHandle> daemon = atWork.isPresent() ? atWork : answering(path);
         unmount(path);
         if (daemon.isPresent()) {
             awaitEnd(path, daemon.get());
+        }
+    }
+
+    private static boolean isObserved(Path path) {
+        try {
+            return DaemonSockets.hasDaemon(path) && LiveMount.at(path).isObserved();
+        } catch (UserException deadOrLate) {
+            return false;
         }
     }
 

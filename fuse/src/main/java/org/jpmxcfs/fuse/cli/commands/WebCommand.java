@@ -1,8 +1,6 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -16,11 +14,10 @@ import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.OpenSecrets;
 import org.jpmxcfs.fuse.http.access.Secret;
-import org.jpmxcfs.fuse.machine.HiddenFiles;
-import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,9 +33,6 @@ import picocli.CommandLine.Parameters;
         subcommands = WebCommand.TokenCommand.class,
         footer = {"  jpmxcfs web", "  jpmxcfs web token add backup --read-only"})
 public final class WebCommand extends PrintingCommand {
-    /** A hidden file of the mount: the page's address, and where the hash of a code is written. */
-    private static final String PAGE_FILE = ".jpmxcfs-web";
-
     @Mixin private MountPointOption mountPoint;
 
     @Override
@@ -51,28 +45,15 @@ public final class WebCommand extends PrintingCommand {
     }
 
     private static String loginLink(Path mountPoint) throws UserException {
-        NodeStatus.Server page = LiveMount.at(mountPoint).status().web();
-        if (page != null && !page.trouble().isEmpty()) {
-            throw new UserException(mountPoint + ": its page is not served: " + page.trouble());
-        }
-        String code = Secret.next(new SecureRandom());
-        try {
-            byte[] address = HiddenFiles.read(mountPoint, PAGE_FILE);
-            String url = new String(address, StandardCharsets.US_ASCII).strip();
-            HiddenFiles.write(
-                    mountPoint,
-                    PAGE_FILE,
-                    (Secret.hash(code) + "\n").getBytes(StandardCharsets.US_ASCII));
-            return url + "/login#" + code;
-        } catch (NoSuchFileException absent) {
+        LiveMount mount = LiveMount.at(mountPoint);
+        if (mount.status().web() == null) {
             throw new UserException(
                     "%s: its daemon serves no page; mount it with 'jpmxcfs mount --web %1$s'"
-                            .formatted(mountPoint),
-                    absent);
-        } catch (IOException refused) {
-            throw new UserException(
-                    mountPoint + ": only root can log in to the page; run it as root", refused);
+                            .formatted(mountPoint));
         }
+        String code = Secret.next(new SecureRandom());
+        int self = (int) ProcessHandle.current().pid();
+        return mount.ask(new Request.AllowLogin(Secret.hash(code), self)).url() + "/login#" + code;
     }
 
     @Command(

@@ -1,8 +1,9 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.net.SocketTimeoutException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,11 +16,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jpmxcfs.fuse.control.ControlClient;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.MountedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
-import org.jpmxcfs.fuse.machine.HiddenFiles;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -27,12 +30,13 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 
-/** A mount on this machine, with the answer of its daemon in the hidden file {@code .jpmxcfs}. */
+/** A mount on this machine, or the place of a daemon without one, and the status of its daemon. */
 public record LiveMount(Path point, NodeStatus status) {
     // A daemon that is stopped or stuck leaves its readers waiting in the kernel.
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
+    private static final Duration ANSWER_WITHIN = Request.ANSWER_WITHIN;
 
     /**
      * All mounts of this machine: a silent daemon is slow or stuck, a denied one is another user's.
@@ -83,7 +87,8 @@ public record LiveMount(Path point, NodeStatus status) {
             around = DataDirLock.mountPoint(DataDirectory.OF_SYSTEM);
         }
         if (around.isEmpty()) {
-            around = DataDirLock.mountPoint(DataDirectory.OBSERVED).filter(HiddenFiles::areApart);
+            around =
+                    DataDirLock.mountPoint(DataDirectory.OBSERVED).filter(DaemonSockets::hasDaemon);
         }
         return around.isPresent() ? Optional.of(at(around.get())) : only(all());
     }
@@ -131,7 +136,7 @@ public record LiveMount(Path point, NodeStatus status) {
             throw new UserException(FailureText.of(unreadable), unreadable);
         }
         Path usual = NodeConfig.Mount.POINT_OF_SYSTEM;
-        if (!points.contains(usual) && HiddenFiles.areApart(usual)) {
+        if (!points.contains(usual) && DaemonSockets.hasDaemon(usual)) {
             points.add(usual); // a witness or standby
         }
         for (Path point : points) {
@@ -158,29 +163,54 @@ public record LiveMount(Path point, NodeStatus status) {
 
     /** The mount at a mount point, whose daemon must answer within 5 s. */
     public static LiveMount at(Path point) throws UserException {
-        FutureTask<byte[]> reading =
-                new FutureTask<>(() -> HiddenFiles.read(point, MountPoints.STATUS_FILE));
+        FutureTask<NodeStatus> reading = new FutureTask<>(() -> statusAt(point));
         DaemonThreads.create("status", reading).start();
         try {
-            byte[] answer = reading.get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
-            return new LiveMount(point, StatusJson.read(answer, NodeStatus.class));
+            return new LiveMount(
+                    point, reading.get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException failed) {
             throw failure(point, failed.getCause());
         } catch (TimeoutException late) {
-            throw new UserException(
-                    "%s: its daemon does not answer within %d s; look into the system log, or take the mount away with 'jpmxcfs umount --lazy %1$s'"
-                            .formatted(point, ANSWER_WITHIN.toSeconds()),
-                    late);
+            throw silence(point, ANSWER_WITHIN, late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new UserException(point + ": interrupted", interrupted);
-        } catch (IOException otherShape) {
-            throw new UserException(
-                    point + ": what is mounted here is another version of jpmxcfs", otherShape);
         }
     }
 
+    /** The file proves that the mount answers, and more users may read it than ask the socket. */
+    private static NodeStatus statusAt(Path point) throws IOException {
+        try {
+            byte[] json = Files.readAllBytes(point.resolve(MountPoints.STATUS_FILE));
+            return StatusJson.find(json, NodeStatus.class)
+                    .orElseThrow(
+                            () ->
+                                    new UserException(
+                                            point
+                                                    + ": what is mounted here is another version of jpmxcfs"));
+        } catch (NoSuchFileException notMounted) {
+            NodeStatus status = ControlClient.ask(point, new Request.Status());
+            if (Boolean.TRUE.equals(status.daemon().hasMount())) {
+                throw notMounted; // it was unmounted, and has not ended yet
+            }
+            return status;
+        }
+    }
+
+    private static UserException silence(Path point, Duration waited, Throwable cause) {
+        return new UserException(
+                "%s: its daemon does not answer within %d s; look into the system log, or take the mount away with 'jpmxcfs umount --lazy %1$s'"
+                        .formatted(point, waited.toSeconds()),
+                cause);
+    }
+
     private static UserException failure(Path point, Throwable cause) {
+        if (cause instanceof UserException known) {
+            return known;
+        }
+        if (cause instanceof SocketTimeoutException) {
+            return silence(point, ANSWER_WITHIN, cause);
+        }
         if (cause instanceof NoSuchFileException) {
             return new UserException(
                     "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and 'jpmxcfs mount %1$s' adds this one"
@@ -212,7 +242,8 @@ public record LiveMount(Path point, NodeStatus status) {
     }
 
     public static boolean isLate(UserException failed) {
-        return failed.getCause() instanceof TimeoutException;
+        return failed.getCause() instanceof TimeoutException
+                || failed.getCause() instanceof SocketTimeoutException;
     }
 
     public boolean knowsMember(String name) {
@@ -226,20 +257,45 @@ public record LiveMount(Path point, NodeStatus status) {
 
     /** The files of the tree; a witness or standby has none, only a bare directory. */
     public SharedFiles files() throws UserException {
-        if (HiddenFiles.areApart(point) && !isObserved()) {
+        if (!isObserved() && !MountPoints.isMounted(point) && isWithoutMount()) {
             throw new UserException(
                     "this member of the cluster has no mount: run the command on a node that has one");
         }
         return new MountedFiles(point);
     }
 
+    private boolean isWithoutMount() {
+        Boolean hasMount = status.daemon().hasMount();
+        return hasMount == null
+                ? DaemonSockets.isServed(DaemonSockets.ofOlderDaemon(point))
+                : !hasMount;
+    }
+
     public DataDirectory data() {
         return new DataDirectory(Path.of(status.daemon().dataDir()));
     }
 
-    public void command(String word) throws IOException {
-        HiddenFiles.write(
-                point, MountPoints.STATUS_FILE, (word + "\n").getBytes(StandardCharsets.UTF_8));
+    /**
+     * Sends a request to the daemon, and returns the result.
+     *
+     * @throws RefusedException with the daemon's reason and remedy
+     */
+    public <R extends Record> R ask(Request<R> request) throws UserException {
+        if (status.isPast()) {
+            throw new RefusedException(
+                    point + " shows a past state", "name the mount of the running node");
+        }
+        try {
+            // The point may be a link, a bind mount or a further mount of the daemon.
+            return ControlClient.ask(Path.of(status.daemon().mountPoint()), request);
+        } catch (AccessDeniedException denied) {
+            throw new UserException(
+                    point + ": only root may ask this of the daemon; run it as root", denied);
+        } catch (SocketTimeoutException late) {
+            throw silence(point, request.answerWithin(), late);
+        } catch (IOException failed) {
+            throw failure(point, failed);
+        }
     }
 
     /**
@@ -252,16 +308,8 @@ public record LiveMount(Path point, NodeStatus status) {
             return;
         }
         LiveMount mount = at(point.get());
-        if (!mount.data().equals(data)) {
-            return;
-        }
-        try {
-            mount.command("flush");
-        } catch (IOException refused) {
-            throw new UserException(
-                    "%s: the daemon cannot write its newest changes to the database, see the system log; 'jpmxcfs db backup' has them from the journal"
-                            .formatted(data),
-                    refused);
+        if (mount.data().equals(data)) {
+            mount.ask(new Request.Flush());
         }
     }
 }

@@ -3,10 +3,13 @@ package org.jpmxcfs.fuse.cluster.ordering;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Member;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 
 /** The order of a member of a cluster. A subclass connects one engine. */
@@ -61,6 +64,30 @@ public abstract class ClusterOrdering implements Ordering {
         List<Member> members = now.members.stream().map(this::withAnnouncedAddress).toList();
         boolean isQuorate = sequencer().isQuorate();
         return new Membership(nodeName, 0, now.name, now.version, isQuorate, members);
+    }
+
+    /** Why a comparison of the trees cannot begin, if the engine refuses it like this. */
+    protected final RefusedException refusalOfVerification(Refusal refusal) {
+        String cannot = "the comparison cannot begin: ";
+        Optional<String> trouble = sequencer().trouble();
+        if (trouble.isPresent()) {
+            return new RefusedException(cannot + trouble.get(), "");
+        }
+        return switch (refusal) {
+            case NO_QUORUM ->
+                    new RefusedException(
+                            cannot + "the cluster has no quorum",
+                            "'jpmxcfs cluster status' shows which members are missing");
+            case BUSY ->
+                    new RefusedException(
+                            cannot + "the members are synchronising", "try again in a minute");
+            case TIMED_OUT ->
+                    new RefusedException(
+                            cannot + "the cluster has not confirmed it in time", "try again");
+            default ->
+                    new RefusedException(
+                            cannot + "the journal has not stored it", "'jpmxcfs health' says why");
+        };
     }
 
     private Member withAnnouncedAddress(Member member) {

@@ -2,9 +2,11 @@ package org.jpmxcfs.fuse.cluster.ordering;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
@@ -47,12 +49,24 @@ public interface Ordering extends AutoCloseable {
         return index;
     }
 
+    /** Begins a comparison of the trees of all members; {@link #status} shows its result. */
+    default void verify() throws RefusedException {
+        throw new RefusedException(
+                "this node is not in a cluster", "check its own data with 'jpmxcfs db verify'");
+    }
+
+    /** Hands the leadership to another member, and returns when this one no longer leads. */
+    default void moveLeader() throws RefusedException {
+        throw new RefusedException("this node is not in a cluster, so it has no leader", "");
+    }
+
     /**
-     * Carries out a command that root has written to the status file; returns false if it is
-     * unknown.
+     * Connects to members at other addresses, until the cluster has agreed on new ones.
+     *
+     * @param addresses by the name of the member
      */
-    default boolean command(String line) {
-        return false;
+    default void connectAt(Map<String, String> addresses) throws RefusedException {
+        throw new RefusedException("this node is not in a Raft cluster", "");
     }
 
     /**

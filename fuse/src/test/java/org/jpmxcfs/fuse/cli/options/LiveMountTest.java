@@ -72,13 +72,14 @@ class LiveMountTest {
     }
 
     private void mount(String point, String dataDir, Boolean isQuorate) {
-        NodeStatus.Daemon daemon = new NodeStatus.Daemon("n", null, point, dataDir, 1, null, null);
+        NodeStatus.Daemon daemon =
+                new NodeStatus.Daemon("n", null, point, dataDir, 1, null, null, null);
         mounts.live()
                 .add(
                         new LiveMount(
                                 Path.of(point),
                                 new NodeStatus(
                                         daemon, null, isQuorate, null, null, null, null, null, null,
-                                        null, null, null, null, null)));
+                                        null, null, null, null, null, null)));
     }
 }

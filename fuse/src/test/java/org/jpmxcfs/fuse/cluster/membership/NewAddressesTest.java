@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cluster.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Map;
 import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +64,7 @@ class NewAddressesTest {
         assertFalse(one.isQuorate());
 
         // when
-        assertTrue(one.member.command("connect node1=127.0.0.1 node2=127.0.0.1"));
+        one.member.connectAt(Map.of("node1", "127.0.0.1", "node2", "127.0.0.1"));
         Until.holds("a majority", one::isQuorate);
         setAddresses(NEW);
 
@@ -76,8 +78,15 @@ class NewAddressesTest {
 
     @Test
     void shouldRefuseAnUnknownNodeOrAddress() {
-        assertFalse(one.member.command("connect node9=127.0.0.2"));
-        assertFalse(one.member.command("connect node2=127.0.0.2/24"));
+        assertRefused("node9", Map.of("node9", "127.0.0.2"));
+        assertRefused("neither an IP address", Map.of("node2", "127.0.0.2/24"));
+    }
+
+    private void assertRefused(String named, Map<String, String> addresses) {
+        String reason =
+                assertThrows(RefusedException.class, () -> one.member.connectAt(addresses))
+                        .reason();
+        assertTrue(reason.contains(named), reason);
     }
 
     private static List<String> addressesOf(Running member) {

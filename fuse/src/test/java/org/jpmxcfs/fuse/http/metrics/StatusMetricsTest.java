@@ -33,6 +33,7 @@ class StatusMetricsTest {
                         null,
                         null,
                         null,
+                        null,
                         OrderStatus.alone("local"));
         PrometheusRegistry registry = new PrometheusRegistry();
         registry.register((MultiCollector) () -> StatusMetrics.of(status));

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.ListenOptions;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -28,6 +27,7 @@ import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.membership.Token;
 import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
@@ -329,15 +329,7 @@ public final class ClusterCommand extends CommandGroup {
             },
             footer = "  jpmxcfs cluster move-leader /etc/pve")
     void moveLeader(@Mixin MountPointOption mountPoint) throws UserException {
-        LiveMount mount = LiveMount.served(mountPoint.path());
-        try {
-            mount.command("move-leader");
-        } catch (IOException refused) {
-            throw new UserException(
-                    "%s: this node is not the leader, or no other member can take over; find the leader with 'jpmxcfs cluster status', and run this there"
-                            .formatted(mount.point()),
-                    refused);
-        }
+        LiveMount.served(mountPoint.path()).ask(new Request.MoveLeader());
         out().println("another member leads now");
     }
 
@@ -378,15 +370,7 @@ public final class ClusterCommand extends CommandGroup {
     }
 
     private static void connect(LiveMount mount, Map<String, String> addresses) throws IOException {
-        StringJoiner places = new StringJoiner(" ", "connect ", "");
-        addresses.forEach((node, address) -> places.add(node + "=" + address));
-        try {
-            mount.command(places.toString());
-        } catch (IOException refused) {
-            throw new UserException(
-                    mount.point() + ": the daemon does not connect to these addresses; see its log",
-                    refused);
-        }
+        mount.ask(new Request.Connect(addresses));
         if (!Polling.await(QUORATE_WITHIN, () -> LiveMount.at(mount.point()).status().quorate())) {
             throw new UserException(
                     "no majority of the nodes is reached there within %d s, and nothing has changed: 'jpmxcfs cluster status' shows which are offline, and why"

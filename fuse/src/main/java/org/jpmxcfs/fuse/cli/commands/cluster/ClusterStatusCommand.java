@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.cli.commands.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.Polling;
@@ -90,17 +90,7 @@ public final class ClusterStatusCommand extends PrintingCommand {
 
     private static LiveMount verified(LiveMount mount) throws IOException {
         long previous = mount.status().order().cluster().verifiedIndex();
-        try {
-            mount.command("verify");
-        } catch (AccessDeniedException denied) {
-            throw new UserException(
-                    mount.point() + ": only root may compare the members; run it as root", denied);
-        } catch (IOException refused) {
-            throw new UserException(
-                    "%s: the comparison cannot begin: the cluster has no quorum; see 'jpmxcfs cluster status'"
-                            .formatted(mount.point()),
-                    refused);
-        }
+        mount.ask(new Request.Verify());
         Polling.Look<Boolean, IOException> answers =
                 () -> LiveMount.at(mount.point()).status().order().isVerifiedAfter(previous);
         if (!Polling.await(VERIFIED_WITHIN, answers)) {

@@ -21,7 +21,9 @@ import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.Durability;
@@ -144,12 +146,18 @@ public final class CorosyncMember extends ClusterOrdering {
     }
 
     @Override
-    public boolean command(String line) {
-        if (!line.equals("verify") || !engine.files.isReady()) {
-            return false;
+    public void verify() throws RefusedException {
+        if (!engine.files.isReady()) {
+            throw refusalOfVerification(sequencer().isQuorate() ? Refusal.BUSY : Refusal.NO_QUORUM);
         }
         engine.files.process(group -> group.verify());
-        return true;
+    }
+
+    @Override
+    public void moveLeader() throws RefusedException {
+        throw new RefusedException(
+                "this cluster uses Corosync, which has no leader to move",
+                "a node can stop at any time");
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
@@ -17,7 +17,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
@@ -40,6 +39,7 @@ import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.Mutation.VerificationAsked;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -72,7 +72,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterMember extends ClusterOrdering {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
-    private static final String CONNECT = "connect ";
 
     // Keys of what members publish; those of status entries begin with the last one.
     private static final String REPORT_KEY = "r";
@@ -288,42 +287,38 @@ public final class ClusterMember extends ClusterOrdering {
     }
 
     @Override
-    public boolean command(String line) {
-        return switch (line) {
-            case "verify" -> sequencer.submit(new VerificationAsked()).isDone();
-            case "move-leader" -> moveLeader();
-            default -> line.startsWith(CONNECT) && connect(line.substring(CONNECT.length()));
-        };
-    }
-
-    /**
-     * Connects to members at other addresses, until the cluster has agreed on new ones.
-     *
-     * @param places {@code NODE=ADDRESS ...}
-     */
-    private boolean connect(String places) {
-        Map<String, String> addresses =
-                Stream.of(places.split(" "))
-                        .map(place -> place.split("=", 2))
-                        .filter(place -> place.length == 2)
-                        .collect(Collectors.toMap(place -> place[0], place -> place[1]));
-        try {
-            CorosyncConf next = config.current().orElseThrow().withAddresses(addresses);
-            LOG.info("connecting to other members at new addresses: {}", places);
-            links.connectAt(next.members());
-            return true;
-        } catch (CorosyncException | NoSuchElementException | IllegalStateException e) {
-            LOG.error("not connected to {}: {}", places, e.getMessage());
-            return false;
+    public void verify() throws RefusedException {
+        Outcome outcome = sequencer.submit(new VerificationAsked());
+        if (!outcome.isDone()) {
+            throw refusalOfVerification(outcome.refusal());
         }
     }
 
-    /** Returns whether another member took the lead from this one. */
-    private boolean moveLeader() {
-        ClusterStatus before = sequencer.status();
-        return before.leader() == before.self()
-                && before.members().size() > 1
-                && sequencer.transferLeadership();
+    @Override
+    public void connectAt(Map<String, String> addresses) throws RefusedException {
+        Optional<CorosyncConf> current = config.current();
+        if (current.isEmpty()) {
+            throw new RefusedException(
+                    "this node has no valid corosync.conf yet", "'jpmxcfs health' says why");
+        }
+        try {
+            links.connectAt(current.get().withAddresses(addresses).members());
+            LOG.info("connecting to other members at new addresses: {}", addresses);
+        } catch (CorosyncException | IllegalStateException e) {
+            throw new RefusedException(e.getMessage(), "");
+        }
+    }
+
+    @Override
+    public void moveLeader() throws RefusedException {
+        Map<Integer, LinkStatus> linked = linkStatus();
+        LeaderMove.requirePossible(
+                sequencer.status(), id -> linked.containsKey(id) && linked.get(id).isUp());
+        if (!sequencer.transferLeadership()) {
+            throw new RefusedException(
+                    "no other member has caught up in time to take over",
+                    "try again when 'jpmxcfs cluster status' shows no lag");
+        }
     }
 
     /** {@inheritDoc} Of the file, only the addresses of the other members are used. */

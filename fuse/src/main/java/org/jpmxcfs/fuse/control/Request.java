@@ -1,0 +1,80 @@
+package org.jpmxcfs.fuse.control;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.time.Duration;
+import java.util.Map;
+import org.jpmxcfs.fuse.status.NodeStatus;
+
+/**
+ * What a daemon can be asked. The names of requests and of their components are a format: commands
+ * and daemons of different versions meet during an upgrade.
+ *
+ * @param <R> the result
+ */
+public sealed interface Request<R extends Record> {
+    /** A daemon that takes longer for a simple request counts as hung. */
+    Duration ANSWER_WITHIN = Duration.ofSeconds(5);
+
+    /** How long a client waits for the reply. */
+    default Duration answerWithin() {
+        return ANSWER_WITHIN;
+    }
+
+    /** The result of a request that only has an effect. */
+    record Done() {}
+
+    /** Asks for the state of the node. */
+    @JsonTypeName("status")
+    record Status() implements Request<NodeStatus> {}
+
+    /** Writes the newest changes to the database. */
+    @JsonTypeName("flush")
+    record Flush() implements Request<Done> {
+        @Override
+        public Duration answerWithin() {
+            return Duration.ofMinutes(10); // a large tree on a slow disk
+        }
+    }
+
+    /** Shows the tree read-only in a further directory, for members of a group. */
+    @JsonTypeName("mount-read-only")
+    record MountReadOnly(String mountPoint, String group) implements Request<Done> {
+        @Override
+        public Duration answerWithin() {
+            return Duration.ofMinutes(1);
+        }
+    }
+
+    /** Lets the code with this hash log in to the web UI once, as the user of a process. */
+    @JsonTypeName("allow-login")
+    record AllowLogin(String codeHash, int processId) implements Request<WebAddress> {}
+
+    /** Where the web UI is served. */
+    record WebAddress(String url) {}
+
+    /** Begins a comparison of the trees of all members; the status shows its result. */
+    @JsonTypeName("verify")
+    record Verify() implements Request<Done> {
+        @Override
+        public Duration answerWithin() {
+            return Duration.ofSeconds(30); // it is ordered like a change
+        }
+    }
+
+    /** Hands the leadership of a Raft cluster to another member. */
+    @JsonTypeName("move-leader")
+    record MoveLeader() implements Request<Done> {
+        @Override
+        public Duration answerWithin() {
+            return Duration.ofSeconds(15);
+        }
+    }
+
+    /**
+     * Connects to members at other addresses, until the cluster has agreed on new ones.
+     *
+     * @param addresses by the name of the member
+     */
+    @JsonTypeName("connect")
+    record Connect(Map<String, String> addresses) implements Request<Done> {}
+}

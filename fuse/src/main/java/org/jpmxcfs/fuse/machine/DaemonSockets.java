@@ -1,0 +1,67 @@
+package org.jpmxcfs.fuse.machine;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import org.jpmxcfs.log.util.Sha256;
+
+/** Where daemons have their sockets. Each is named after the mount point of its tree. */
+public final class DaemonSockets {
+    private static final Path DIRECTORY = Path.of("/run/jpmxcfs");
+    private static final int NAME_BYTES_MAX = 80; // the whole path may have 107
+    private static final int HASH_DIGITS = 16;
+    private static final Duration CONNECT_WITHIN = Duration.ofSeconds(1);
+
+    private DaemonSockets() {}
+
+    /**
+     * The socket of a daemon: {@code etc-pve.socket} for {@code /etc/pve}. A slash becomes a
+     * hyphen, and each byte but letters, digits, dots and underscores is written as {@code %XX}, so
+     * that scripts can compute the name. One that is too long becomes a hash.
+     */
+    public static Path of(Path mountPoint) {
+        StringBuilder name = new StringBuilder();
+        for (byte each : mountPoint.toString().substring(1).getBytes(StandardCharsets.UTF_8)) {
+            if (each == '/') {
+                name.append('-');
+            } else if (each > 0
+                    && (Character.isLetterOrDigit(each) || each == '.' || each == '_')) {
+                name.append((char) each);
+            } else {
+                name.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
+            }
+        }
+        boolean isShort = name.length() <= NAME_BYTES_MAX;
+        return DIRECTORY.resolve((isShort ? name : "@" + hash(mountPoint)) + ".socket");
+    }
+
+    /** The socket by which daemons of earlier versions without a mount served hidden files. */
+    public static Path ofOlderDaemon(Path mountPoint) {
+        return DIRECTORY.resolve(hash(mountPoint) + ".sock");
+    }
+
+    private static String hash(Path mountPoint) {
+        byte[] path = mountPoint.toString().getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().formatHex(Sha256.of(path)).substring(0, HASH_DIGITS);
+    }
+
+    /** Whether a daemon of any version runs for this mount point, and this user may ask it. */
+    public static boolean hasDaemon(Path mountPoint) {
+        return isServed(of(mountPoint)) || isServed(ofOlderDaemon(mountPoint));
+    }
+
+    /** Whether a process listens at a socket, whether or not it answers. */
+    public static boolean isServed(Path socket) {
+        try {
+            LocalConnection.to(socket, CONNECT_WITHIN).close();
+            return true;
+        } catch (SocketTimeoutException hung) {
+            return true;
+        } catch (IOException absent) {
+            return false;
+        }
+    }
+}
