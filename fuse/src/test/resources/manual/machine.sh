@@ -1,12 +1,20 @@
 # shellcheck shell=bash
 # Turns a shell in new namespaces into a fresh machine for the examples of the manual:
-#   source machine.sh HOST-NAME NUMBER LAUNCHER PREPARATION
+#   source machine.sh HOST-NAME NUMBER LAUNCHER PREPARATION SHARE
+# All machines have the directory SHARE at /mnt/nas.
 
 # Called with each command before it is typed. The preparation of a page may replace it.
 before() { :; }
 
+# For preparations: gives this node, mounted at /etc/pve, the guest with the id $1 and the name $2.
+add_guest() {
+    mkdir -p "/etc/pve/nodes/$HOSTNAME/qemu-server"
+    printf 'name: %s\ncores: 2\nmemory: 2048\n' "$2" >"/etc/pve/nodes/$HOSTNAME/qemu-server/$1.conf"
+}
+
 set -e
 checkout=$(readlink -f -- "${BASH_SOURCE[0]%/*}/../../../../..")
+HOSTNAME=$1
 hostname "$1"
 ip link set lo up
 ip link set eth0 up
@@ -30,6 +38,7 @@ done
 for index in "${!kept[@]}"; do
     mount --mkdir --move "/dev/shm/.kept$index" "${kept[index]}"
 done
+mount --mkdir --bind "$5" /mnt/nas
 mkdir -p /run/lock /root/fuse/bin
 echo "$1" >/etc/hostname
 printf '127.0.0.1 localhost\n192.168.1.%s %s\n' "$2" "$1" >/etc/hosts

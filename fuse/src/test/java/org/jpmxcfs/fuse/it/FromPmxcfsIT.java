@@ -113,17 +113,17 @@ class FromPmxcfsIT {
         assertEquals(
                 List.of(
                         "Install the package",
-                        "Change a node over",
+                        "Switch a node",
+                        "Go back to pmxcfs",
                         "After a crash",
-                        "Take a node out of its cluster",
-                        "Back to pmxcfs"),
+                        "Take a node out of its cluster"),
                 List.copyOf(blocks.keySet()));
         assertEquals("pmxcfs", source());
 
         type(blocks.get("Install the package"));
         assertEquals("pmxcfs", source());
 
-        type(blocks.get("Change a node over"));
+        type(blocks.get("Switch a node"));
         type("echo kept >/etc/pve/probe");
         assertServedAfterAReboot();
 
@@ -136,7 +136,7 @@ class FromPmxcfsIT {
         assertEquals("kept\n", type("cat /etc/pve/probe"));
         assertTrue(system.run("systemctl", "is-active", "corosync").status() != 0);
 
-        type(blocks.get("Back to pmxcfs"));
+        type(blocks.get("Go back to pmxcfs"));
         assertEquals("pmxcfs", source());
         system.reboot();
         assertEquals("pmxcfs", source());

@@ -50,8 +50,10 @@ final class Machines implements AutoCloseable {
         run(shell, "true"); // its namespaces exist now
         String cable = "ip link add port%d up master lan type veth peer name eth0 netns %d";
         run(network, cable.formatted(number, shell.pid())).requireSuccess();
-        String boot = "source '%s/machine.sh' %s %d '%s' '%s'";
-        run(shell, boot.formatted(SCRIPTS, machine, number, Daemon.installLauncher(), preparation))
+        String boot = "source '%s/machine.sh' %s %d '%s' '%s' '%s'";
+        Path launcher = Daemon.installLauncher();
+        Path share = Files.createDirectories(directory.resolve("share"));
+        run(shell, boot.formatted(SCRIPTS, machine, number, launcher, preparation, share))
                 .requireSuccess();
     }
 

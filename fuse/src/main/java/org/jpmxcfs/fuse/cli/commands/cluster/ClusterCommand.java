@@ -408,7 +408,7 @@ public final class ClusterCommand extends CommandGroup {
         ClusterIdentity old = files.load();
         if (old.kind() != Kind.NODE) {
             throw new UserException(
-                    "this member cannot serve Proxmox: take its tree to a node with 'jpmxcfs db export', see 'My cluster died' in docs/emergency.md");
+                    "this member cannot serve Proxmox: take its tree to a node with 'jpmxcfs db export', see 'The cluster died' in docs/emergency.md");
         }
         files.requireTree();
         try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
