@@ -452,11 +452,6 @@ final class SimulatedNode
     }
 
     @Override
-    public void leading() {
-        Violation.unless(isUp(), "node %d leads while it is down", id);
-    }
-
-    @Override
     public Mutation decide(Mutation request) {
         return request;
     }

@@ -37,6 +37,9 @@ public class TreeState implements ReplicatedState {
      * <p>Locations become paths from the root. A modification time of 0 asks to unlock: if the lock
      * has not changed for more than 120 s by this node's clock, the request becomes an unlock of
      * exactly that state; otherwise it stays as it is. SPEC, section "Locks".
+     *
+     * <p>An election does not restart that time. A renewal that a new leader has not applied yet is
+     * ordered before the unlock and changes the state, so the unlock is refused.
      */
     @Override
     public Mutation decide(Mutation asked) {
@@ -59,12 +62,6 @@ public class TreeState implements ReplicatedState {
     private static Location byPath(Tree tree, Location at) {
         String path = at.base() == 0 ? null : tree.pathOf(at);
         return path != null && Location.isNormal(path) ? Location.of(path) : at;
-    }
-
-    // The leader before may have seen a renewal of a lock of which this node does not know yet.
-    @Override
-    public void leading() {
-        materializer.tree().locks().reset();
     }
 
     @Override

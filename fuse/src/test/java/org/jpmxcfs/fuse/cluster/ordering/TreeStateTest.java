@@ -148,15 +148,17 @@ class TreeStateTest {
     }
 
     @Test
-    void shouldGiveEveryLockItsFullTimeWhenThisNodeBeginsToLead() {
+    void shouldKeepALockWhoseRenewalANewLeaderHadNotAppliedYet() {
         // given
         nanos.set(LockTable.LIFETIME_NANOS + 1);
+        Mutation unlock = assertInstanceOf(Mutation.Unlock.class, state.decide(UNLOCK_REQUEST));
 
         // when
-        state.leading();
+        assertTrue(apply(1, new Mutation.SetMtime(LOCK, 5000)).isDone());
 
         // then
-        assertEquals(UNLOCK_REQUEST, state.decide(UNLOCK_REQUEST));
+        assertEquals(Outcome.refused(Refusal.FORBIDDEN), apply(2, unlock));
+        assertEquals(1, materializer.tree().locks().size());
     }
 
     @Test

@@ -7,9 +7,6 @@ import org.jpmxcfs.log.model.Mutation;
  * and is then the same on all nodes. Called by the thread that owns the replica; must return soon.
  */
 public interface Arbiter {
-    /** This node begins to decide as the leader; called before the first {@link #decide}. */
-    void leading();
-
     /**
      * The mutation to order for a request of any node: the request itself, or one that also depends
      * on the leader's clock. A request that is sent again may be decided again; the state machine

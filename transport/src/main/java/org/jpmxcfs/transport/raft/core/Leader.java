@@ -89,7 +89,6 @@ final class Leader {
     /** Takes over: the new term is opened with an entry of its own (3.6.2, 6.4). */
     void begin(Step step) {
         termState.lead();
-        arbiter.leading();
         active = true;
         peers.clear();
         backlog.clear();

@@ -192,9 +192,6 @@ class CommitNoticeTest {
         Arbiter asAsked =
                 new Arbiter() {
                     @Override
-                    public void leading() {}
-
-                    @Override
                     public Mutation decide(Mutation request) {
                         return request;
                     }

@@ -104,7 +104,7 @@ class ClusterSequencerTest {
 
             assertTrue(follower.submit("clock").isDone());
 
-            assertEquals(List.of("clock-decided-1"), follower.state().names());
+            assertEquals(List.of("clock-decided"), follower.state().names());
         }
     }
 

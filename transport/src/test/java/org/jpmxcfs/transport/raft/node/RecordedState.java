@@ -24,7 +24,6 @@ final class RecordedState implements ReplicatedState {
     private final List<String> names = new ArrayList<>();
     private final Map<String, Integer> requests = new HashMap<>(); // place of its name
     private long appliedIndex;
-    private int leadingCount;
     private boolean refusesInstall;
     private boolean isBroken;
 
@@ -67,14 +66,8 @@ final class RecordedState implements ReplicatedState {
         boolean isClock =
                 request instanceof Mutation.Create create && create.at().path().startsWith("clock");
         return isClock
-                ? TestCluster.create(
-                        ((Mutation.Create) request).at().path() + "-decided-" + leadingCount)
+                ? TestCluster.create(((Mutation.Create) request).at().path() + "-decided")
                 : request;
-    }
-
-    @Override
-    public synchronized void leading() {
-        leadingCount++;
     }
 
     @Override
