@@ -211,6 +211,33 @@ enum SabotageKind {
             ClusterScenario.RANDOM_ROLLBACK,
             50),
 
+    ELECTION_RENEWS_QUORUM(
+            "a member keeps its quorum while others answer its pre-votes",
+            "own rule",
+            "transport.raft.core.Replica",
+            "if (step.hasHeardLeader) {",
+            "if (step.hasHeardLeader || isElecting) {",
+            ClusterScenario.PARTIAL_PARTITION,
+            1),
+
+    QUORUM_OUTLASTS_HANG(
+            "a member keeps its quorum while its thread hangs",
+            "own rule",
+            "transport.raft.core.LeaderContact",
+            "new QuorumLease.Until(atNanos + RaftSettings.LEASE_NANOS)",
+            "QuorumLease.UNLIMITED",
+            ClusterScenario.HANGING_MEMBER,
+            1),
+
+    LINK_MEANS_ONLINE(
+            "a member counts as online because it has a link",
+            "own rule",
+            "transport.raft.node.Presence",
+            "&& quorate.contains(member)",
+            "",
+            ClusterScenario.PARTIAL_PARTITION,
+            1),
+
     CHANGE_AFTER_DECISION(
             "a change takes effect after the cluster has decided for its other engine",
             "own rule",

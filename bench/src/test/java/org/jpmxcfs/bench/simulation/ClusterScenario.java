@@ -64,6 +64,9 @@ public enum ClusterScenario implements LongConsumer {
     /** A follower does not hear the leader, which the others hear. */
     PARTIAL_PARTITION(ClusterScenario::cutOffFromLeader),
 
+    /** The thread of a member hangs, as on its disk, while the others go on. */
+    HANGING_MEMBER(ClusterScenario::hangOneAfterAnother),
+
     /** A member joins over a slow line while another one is down. */
     SLOW_NEWCOMER(ClusterScenario::joinSlowly),
 
@@ -302,6 +305,15 @@ public enum ClusterScenario implements LongConsumer {
         Violation.unless(
                 run.leader() == leader && leader.replica().termState().term() == term,
                 "one follower has disturbed the others");
+    }
+
+    private static void hangOneAfterAnother(long seed) {
+        Simulation run = Simulation.settled(seed, Plan.calm(3));
+        for (SimulatedNode node : List.of(others(run, run.leader()).get(0), run.leader())) {
+            node.pause(5 * SECONDS);
+            run.runFor(5 * SECONDS);
+            run.settle();
+        }
     }
 
     private static void joinSlowly(long seed) {

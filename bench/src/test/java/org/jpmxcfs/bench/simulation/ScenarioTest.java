@@ -103,7 +103,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5, 7})
-    void shouldHaveNewLeaderWithinSecondWhenLeaderDies(int nodeCount) {
+    void shouldElectTypicallyWithin700MillisAndAlwaysWithin2500(int nodeCount) {
         List<Long> gaps = new ArrayList<>();
         for (long seed = 1; seed <= 40; seed++) {
             // given
@@ -422,6 +422,39 @@ class ScenarioTest {
         // then it has not disturbed anybody
         assertEquals(leader.id(), run.leader().id());
         assertEquals(term, run.leader().replica().termState().term());
+    }
+
+    @Test
+    void shouldLoseQuorumAndGoOfflineWhenOnlyTheLineToTheLeaderFails() {
+        for (long seed = 1; seed <= 20; seed++) {
+            // given
+            Simulation run = Simulation.settled(seed, Plan.calm(3));
+            SimulatedNode leader = run.leader();
+            SimulatedNode cut = follower(run);
+            SimulatedNode third = run.node(6 - leader.id() - cut.id());
+            run.runFor(SECONDS);
+            assertTrue(third.claims().showsOnline(cut));
+
+            // when
+            run.network().separate(List.of(leader.id()), List.of(cut.id()));
+            run.runFor(2200 * MILLIS);
+
+            // then it refuses at once, and the member that reaches both knows
+            long token = run.clients().submit(cut);
+            assertTrue(run.clients().isAnswered(token) && !run.clients().isAcknowledged(token));
+            assertFalse(third.claims().showsOnline(cut));
+            assertTrue(third.claims().showsOnline(leader));
+            run.settle();
+        }
+    }
+
+    @Test
+    void shouldKeepQuorumAsTheOnlyVoterHoweverLongItRests() {
+        Simulation run = Simulation.settled(1, Plan.calm(1));
+
+        run.runFor(60 * SECONDS);
+
+        assertTrue(run.node(1).claims().isQuorate());
     }
 
     @Test

@@ -192,6 +192,11 @@ final class SimulatedNetwork {
         cut.add(new Direction(from, to));
     }
 
+    /** Whether messages pass in both directions. */
+    boolean connects(int one, int other) {
+        return !cut.contains(new Direction(one, other)) && !cut.contains(new Direction(other, one));
+    }
+
     void heal() {
         cut.clear();
     }

@@ -47,6 +47,7 @@ final class SimulatedNode
     private final Deque<Runnable> whilePaused = new ArrayDeque<>();
     private final Map<Long, Long> tokens = new HashMap<>(); // of clients, by number of the request
     private Replica replica; // null while down
+    private Claims claims; // of the newest start
     private RequestNumbers numbers;
     private AppliedState state;
     private AppliedTree tree;
@@ -86,6 +87,10 @@ final class SimulatedNode
         return replica;
     }
 
+    Claims claims() {
+        return claims;
+    }
+
     SimulatedDisk disk() {
         return disk;
     }
@@ -120,6 +125,7 @@ final class SimulatedNode
                         this,
                         random,
                         simulation.now());
+        claims = new Claims(simulation, this);
         simulation.oracle().started(this);
         step(new Input.Wanted(simulation.wanted()));
         flushLater();
@@ -198,7 +204,7 @@ final class SimulatedNode
     void submit(long token, Mutation mutation, long deadlineNanos) {
         if (paused) {
             whilePaused.addLast(() -> submit(token, mutation, deadlineNanos));
-        } else if (isUp() && !replica.isQuorate()) {
+        } else if (isUp() && !claims.isQuorate()) {
             simulation.clients().refused(token);
         } else if (isUp()) {
             long number = numbers.next();
@@ -217,7 +223,9 @@ final class SimulatedNode
             return;
         }
         try {
-            carryOut(replica.step(input, simulation.now()));
+            Step taken = replica.step(input, simulation.now());
+            claims.stepped(input);
+            carryOut(taken);
         } catch (ContradictionException outvoted) {
             rejoin();
         }

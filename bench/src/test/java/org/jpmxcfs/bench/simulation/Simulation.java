@@ -62,6 +62,15 @@ final class Simulation {
             }
         }
         nodes.forEach(SimulatedNode::start);
+        checkClaims();
+    }
+
+    private void checkClaims() {
+        List<Claims> running =
+                nodes.stream().filter(SimulatedNode::isUp).map(SimulatedNode::claims).toList();
+        running.forEach(Claims::checkQuorum);
+        running.forEach(Claims::checkOnline);
+        after(Claims.LOOK_NANOS, this::checkClaims);
     }
 
     /** Runs a random plan to its end. */

@@ -33,6 +33,12 @@ public record RaftSettings(
     /** Longest such silence; also the time in which a leader must hear a majority. */
     public static final long ELECTION_NANOS_MAX = 600 * NANOS_PER_MILLI;
 
+    /**
+     * Silence of all leaders after which a node has no quorum. An election with a split vote or two
+     * fits in, so that changes wait for it instead of being refused.
+     */
+    public static final long LEASE_NANOS = 2_000 * NANOS_PER_MILLI;
+
     /** Time after which an unanswered message is sent again. */
     public static final long RETRY_NANOS = 500 * NANOS_PER_MILLI;
 

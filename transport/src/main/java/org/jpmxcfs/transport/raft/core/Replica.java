@@ -26,6 +26,7 @@ public final class Replica {
     private final SnapshotSender snapshotSender;
     private final Reconfiguration reconfiguration;
     private final Submissions submissions;
+    private final LeaderContact contact;
 
     private boolean hasStepped;
     private boolean isElecting; // a new leader can be expected
@@ -56,6 +57,7 @@ public final class Replica {
         leader = new Leader(termState, log, settings, arbiter, snapshotSender);
         reconfiguration = new Reconfiguration(termState, log, leader);
         submissions = new Submissions(termState, leader, settings);
+        contact = new LeaderContact(identity.self());
     }
 
     /**
@@ -73,6 +75,9 @@ public final class Replica {
         log.trim();
         recoveryDoubt.expire(step);
         handle(input, step);
+        if (step.hasHeardLeader) {
+            contact.heardLeader(nowNanos);
+        }
         if (leader.isActive() && !termState.isLeader()) {
             leader.end();
         }
@@ -84,11 +89,12 @@ public final class Replica {
                 lead(step);
             }
         }
-        isElecting = termState.isPromising(step.nowNanos);
+        isElecting = termState.isPromising(step.nowNanos) && contact.lease().holdsAt(nowNanos);
         reconfiguration.advance(step);
         submissions.expire(nowNanos, step);
         submissions.send(isElecting, step);
         if (leader.isActive()) {
+            contact.leads(log.membership(), nowNanos);
             leader.commit(step);
             leader.replicate(step);
         }
@@ -126,6 +132,7 @@ public final class Replica {
 
     private void lead(Step step) {
         recoveryDoubt.elected(log.lastIndex() + 1, step);
+        contact.elected(steppedAtNanos);
         leader.begin(step);
     }
 
@@ -144,9 +151,18 @@ public final class Replica {
         return hasStepped ? Math.min(rest, steppedAtNanos + PAUSE_NANOS_MAX - nowNanos) : 0;
     }
 
-    /** Whether a mutation would be accepted now: a leader is known, or is being elected. */
+    /**
+     * How long mutations are accepted: while a leader is known or is being elected, and one was
+     * heard within {@link RaftSettings#LEASE_NANOS}. Each step may change it.
+     */
+    public QuorumLease lease() {
+        boolean isLed = termState.leader() != 0 || isElecting;
+        return isLed && recoveryDoubt.isSettled() ? contact.lease() : QuorumLease.NONE;
+    }
+
+    /** Whether mutations were accepted at the time of the last step. */
     public boolean isQuorate() {
-        return (termState.leader() != 0 || isElecting) && recoveryDoubt.isSettled();
+        return lease().holdsAt(steppedAtNanos);
     }
 
     public TermState termState() {
@@ -202,6 +218,7 @@ public final class Replica {
         } else {
             termState.enterIfNewer(message.term(), step);
             if (isLeaderOf(message.term())) {
+                contact.answered(from, steppedAtNanos);
                 leader.replied(from, message, step);
             }
         }

@@ -161,6 +161,7 @@ public final class TermState {
         role = Role.FOLLOWER;
         leader = newLeader;
         leaderHeardNanos = step.nowNanos;
+        step.hasHeardLeader = true;
         resetElectionTimer(step.nowNanos);
         leaderTimeoutNanos = electionAtNanos;
     }

@@ -1,43 +1,26 @@
 package org.jpmxcfs.transport.raft.node;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
-import org.jpmxcfs.log.model.SnapshotMetadata;
-import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.Sequencer;
-import org.jpmxcfs.transport.raft.core.ContradictionException;
-import org.jpmxcfs.transport.raft.core.Identity;
 import org.jpmxcfs.transport.raft.core.Input;
-import org.jpmxcfs.transport.raft.core.RaftSettings;
-import org.jpmxcfs.transport.raft.core.Replica;
-import org.jpmxcfs.transport.raft.core.ReplicaRecovery;
-import org.jpmxcfs.transport.raft.core.RequestNumbers;
-import org.jpmxcfs.transport.raft.core.Role;
-import org.jpmxcfs.transport.raft.core.Step;
 import org.jpmxcfs.transport.raft.wire.Message;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Orders the mutations of one node through the cluster. Outcomes:
@@ -45,75 +28,41 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>An acknowledged mutation is in the journals of a majority, and this node has applied it.
  *       With {@code ALWAYS} these journals are synced up to it.
- *   <li>{@code NO_QUORUM}: no leader is known, and nothing was done.
+ *   <li>{@code NO_QUORUM}: no leader is known or was heard in the last 2 s, and nothing was done.
  *   <li>{@code TIMED_OUT}: the outcome is unknown; the mutation may still be applied.
  *   <li>{@code NO_SPACE}, {@code IO_ERROR}: this node cannot store its journal, and takes no part.
  *       After the first it recovers by itself.
  * </ul>
  *
- * <p>The loop thread owns the replica: it passes inputs to it and carries out its effects, one
- * input after the other.
- *
- * <p>If something cannot be stored, the replica ends at once, as if the process had died, because
- * it assumes that the data is stored. The node then takes no part, and only serves reads. If the
- * cause can disappear, as with a full disk, a new replica is created from the stored state, as at a
- * start.
+ * <p>Safe to use from any thread, but for the methods of {@link LinkListener}. The replica belongs
+ * to the {@link ReplicaLoop}.
  */
 public final class ClusterSequencer implements Sequencer, LinkListener {
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterSequencer.class);
-    private static final Input TICK = new Input.Tick();
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TRANSFER_SECONDS_MAX = 2;
     private static final long STOP_SECONDS_MAX = 5;
-    private static final long RETRY_MILLIS = 1000;
-    private static final long INSTALL_RETRY_MILLIS = 5_000; // the whole state is sent again
-    private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long MICROS_PER_MILLI = 1000;
+    private static final String STALLED =
+            "the thread that follows the cluster is blocked; check the disk of the data directory";
 
     private final ClusterConfig config;
     private final Journal journal;
-    private final ReplicatedState state;
-    private final MarkFile marks;
-    private final RollbackDetector rollback;
-    private final ScheduledExecutorService loop;
     private final NodeEnvironment environment;
-    private final PendingCalls calls = new PendingCalls();
-    private final Effects effects = new Effects();
-    private volatile ReplicaStorage storage; // a restart replaces it
-    private Links links;
-    private ClusterListener listener;
+    private final QuorumWatch quorum;
+    private final ReplicaLoop loop;
 
     private volatile Runnable quorumListener = () -> {};
     private volatile ChangeWatch watch = ChangeWatch.NONE;
     private volatile String suspension = ""; // why no mutation is taken from this node
     private volatile boolean closed;
-    private volatile Refusal refusal; // why there is no replica; null while there is one
-    private volatile ClusterStatus status;
-    private volatile boolean quorate;
-    private volatile long appliedIndex; // newest entry that readers see
-
-    // For the loop thread.
-    private final Alarm alarm; // rings when the replica or the status is due
-    private Replica replica; // null while this node takes no part
-    private RequestNumbers numbers;
-    // Completes when a request of this process is applied.
-    private final CompletableFuture<Void> firstApplied = new CompletableFuture<>();
-    private List<Member> wanted = List.of();
-    private List<Member> linked; // at the last call of links.connect(); null before
-    private boolean isFinishScheduled; // is in the loop's queue
-    private long publishedAtNanos;
-    private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
-    private CompletableFuture<Void> leadershipTransferred; // completes when this node does not lead
-    private boolean stopped;
 
     /**
-     * Ready to {@link #start}. Journal, state and loop stay those of the caller, to be closed after
-     * this.
+     * Ready to {@link #start}. Journal, state and thread stay those of the caller, to be closed
+     * after this.
      *
      * @param journal settled by {@link MarkFile#settle}
      * @param state has applied nothing that is not known to be committed
      * @param rollback opened with {@code journal}
-     * @param loop has one thread, which also calls the methods of {@link LinkListener}
+     * @param thread runs the loop, and also calls the methods of {@link LinkListener}
      */
     public ClusterSequencer(
             ClusterConfig config,
@@ -121,23 +70,15 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
             ReplicatedState state,
             MarkFile marks,
             RollbackDetector rollback,
-            ScheduledExecutorService loop,
+            ScheduledExecutorService thread,
             NodeEnvironment environment) {
         this.config = config;
         this.journal = journal;
-        this.state = state;
-        this.marks = marks;
-        this.rollback = rollback;
-        this.loop = loop;
         this.environment = environment;
-        this.storage = newStorage();
-        this.status = ClusterStatus.before(config.self());
-        this.alarm = new Alarm(loop, () -> guard(this::tick));
-        this.publishedAtNanos = nanos() - STATUS_NANOS;
-    }
-
-    private ReplicaStorage newStorage() {
-        return new ReplicaStorage(config, journal, state, marks, rollback, this::execute);
+        this.quorum = new QuorumWatch(environment.nanoClock(), () -> quorumListener.run());
+        this.loop =
+                new ReplicaLoop(
+                        config, journal, state, marks, rollback, thread, environment, quorum);
     }
 
     // --- start and stop -------------------------------------------------------------------------
@@ -149,32 +90,23 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * @throws IOException when what is stored does not fit together, in one line with a remedy
      */
     public void start(Links links, ClusterListener listener) throws IOException {
-        this.links = links;
-        this.listener = listener;
-        Replica first = createReplica();
-        status = ClusterStatus.of(config.self(), first, appliedIndex);
-        execute(
-                () -> {
-                    stopped = false;
-                    adopt(first);
-                });
+        loop.start(links, listener);
     }
 
     /** Ends the replica, so that what is stored can be changed until {@link #restart}. */
     public void halt() {
         await(
                 done -> {
-                    stop();
+                    loop.stop();
                     done.complete(null);
                 },
                 STOP_SECONDS_MAX);
-        storage.close();
+        loop.closeStorage();
     }
 
     /** Begins again with what is stored now, as {@link #start} does. */
     public void restart() throws IOException {
-        storage = newStorage();
-        start(links, listener);
+        loop.restart();
     }
 
     /** Takes no more mutations, answers all callers, and stops within some seconds. */
@@ -183,23 +115,14 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         if (!closed) {
             closed = true;
             halt();
-        }
-    }
-
-    /** Runs a task on the loop thread. Returns false when that has ended. */
-    private boolean execute(Runnable task) {
-        try {
-            loop.execute(task);
-            return true;
-        } catch (RejectedExecutionException ended) {
-            return false;
+            quorum.close();
         }
     }
 
     /** Runs a task on the loop thread, and returns whether it completes its future in time. */
     private boolean await(Consumer<CompletableFuture<Void>> task, long seconds) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (!execute(() -> task.accept(done))) {
+        if (!loop.execute(() -> task.accept(done))) {
             return false;
         }
         try {
@@ -213,14 +136,14 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         }
     }
 
-    // --- any thread -----------------------------------------------------------------------------
+    // --- changes --------------------------------------------------------------------------------
 
     @Override
     public Outcome submit(Mutation mutation, Author by) {
         if (closed) {
             return Outcome.refused(Refusal.IO_ERROR);
         }
-        Refusal why = refusal;
+        Refusal why = loop.refusal();
         if (why != null && suspension.isEmpty()) {
             return Outcome.refused(why);
         }
@@ -232,14 +155,12 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
                         mutation,
                         by,
                         environment.clockMillis().getAsLong(),
-                        nanos() + config.submitNanos(),
+                        environment.nanoClock().getAsLong() + config.submitNanos(),
                         watch.submits(mutation)));
     }
 
     Outcome submit(PendingCalls.Call call) {
-        if (calls.add(call) && !execute(() -> guard(this::takeCalls))) {
-            call.answer(Outcome.refused(Refusal.IO_ERROR));
-        }
+        loop.submit(call);
         return call.await(environment.nanoClock(), GRACE_NANOS);
     }
 
@@ -252,7 +173,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     @Override
     public Outcome sync() {
         try {
-            journal.sync(appliedIndex);
+            journal.sync(loop.appliedIndex());
             return Outcome.done();
         } catch (JournalException e) {
             return Outcome.refused(Refusal.IO_ERROR);
@@ -261,15 +182,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     @Override
     public CompletableFuture<Set<Long>> carriedOut(Set<Long> requests) {
-        // On the loop, and at once: each further request takes the place of an old one.
-        return CompletableFuture.completedFuture(requests)
-                .thenComposeAsync(ids -> firstApplied.thenApply(none -> done(ids)), this::execute);
-    }
-
-    private Set<Long> done(Set<Long> requests) {
-        return requests.stream()
-                .filter(id -> state.isDone(config.self(), id))
-                .collect(Collectors.toSet());
+        return loop.carriedOut(requests);
     }
 
     /**
@@ -284,7 +197,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     @Override
     public boolean isQuorate() {
-        return quorate && suspension.isEmpty();
+        return quorum.isQuorate() && suspension.isEmpty();
     }
 
     @Override
@@ -299,7 +212,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     @Override
     public Optional<String> trouble() {
-        return Stream.of(suspension, status.trouble()).filter(why -> !why.isEmpty()).findFirst();
+        return Stream.of(suspension, status().trouble()).filter(why -> !why.isEmpty()).findFirst();
     }
 
     @Override
@@ -309,7 +222,8 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     /** What this node knows of the cluster now. */
     public ClusterStatus status() {
-        return status;
+        ClusterStatus last = loop.status();
+        return quorum.isStalled() ? last.withTrouble(STALLED, last.appliedIndex()) : last;
     }
 
     /**
@@ -317,7 +231,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * knows any.
      */
     public void setWantedMembers(List<Member> members) {
-        execute(() -> want(List.copyOf(members)));
+        loop.execute(() -> loop.want(List.copyOf(members)));
     }
 
     /**
@@ -325,7 +239,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * them. Those that another member needs stay.
      */
     public void allowDropUpTo(long index) {
-        execute(() -> step(new Input.DropAllowed(index)));
+        loop.execute(() -> loop.step(new Input.DropAllowed(index)));
     }
 
     /**
@@ -335,9 +249,9 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * @return whether this node does not lead now
      */
     public boolean transferLeadership() {
-        boolean isDone = await(this::beginTransfer, TRANSFER_SECONDS_MAX);
+        boolean isDone = await(loop::beginTransfer, TRANSFER_SECONDS_MAX);
         if (!isDone) {
-            execute(() -> leadershipTransferred = null); // this node may lead again
+            loop.execute(loop::cancelTransfer);
         }
         return isDone;
     }
@@ -346,407 +260,13 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     @Override
     public void received(int from, Message message) {
-        step(new Input.Received(from, message));
+        loop.step(new Input.Received(from, message));
     }
 
     @Override
     public void changed(int member, boolean isUp) {
         if (isUp) {
-            step(new Input.Connected(member));
+            loop.step(new Input.Connected(member));
         }
-    }
-
-    private void step(Input input) {
-        if (replica == null) {
-            return;
-        }
-        try {
-            replica.step(input, nanos()).carryOut(storage, effects);
-        } catch (IOException e) {
-            endReplica(e);
-        } catch (RuntimeException | Error e) {
-            breakDown(e);
-        }
-        publishQuorum();
-        scheduleFinishBatch();
-    }
-
-    private void tick() {
-        step(
-                leadershipTransferred != null && leadsOthers()
-                        ? new Input.TransferLeadership()
-                        : TICK);
-    }
-
-    private void takeCalls() {
-        if (replica != null && replica.isQuorate()) {
-            step(new Input.Submitted(calls.take(numbers)));
-        } else {
-            calls.refuseNew(refusal == null ? Refusal.NO_QUORUM : refusal);
-        }
-    }
-
-    private void want(List<Member> members) {
-        wanted = members;
-        if (replica != null && !wanted.isEmpty()) {
-            step(new Input.Wanted(wanted));
-        }
-        if (replica != null) {
-            linkMembers();
-        }
-    }
-
-    /**
-     * Keeps links to all members, current and wanted: the configuration has the newest addresses. A
-     * node that knows no members keeps its links, because any member may send it the members.
-     */
-    private void linkMembers() {
-        Map<Integer, Member> all = new LinkedHashMap<>();
-        replica.members().forEach(member -> all.put(member.id(), member));
-        wanted.forEach(member -> all.put(member.id(), member));
-        List<Member> others = all.values().stream().filter(m -> m.id() != config.self()).toList();
-        // A needless call would end the link to a leader that this node does not know as a member.
-        if (!all.isEmpty() && !others.equals(linked)) {
-            linked = others;
-            links.connect(others);
-        }
-    }
-
-    /** Hands leadership over; {@code done} completes when this node does not lead. */
-    private void beginTransfer(CompletableFuture<Void> done) {
-        leadershipTransferred = done;
-        tick();
-        completeTransfer();
-    }
-
-    private void completeTransfer() {
-        if (leadershipTransferred != null && !leadsOthers()) {
-            leadershipTransferred.complete(null);
-            leadershipTransferred = null;
-        }
-    }
-
-    private boolean leadsOthers() {
-        return replica != null
-                && replica.termState().role() == Role.LEADER
-                && replica.members().stream()
-                        .anyMatch(member -> member.voter() && member.id() != config.self());
-    }
-
-    /**
-     * Ends this node's membership: no further effects follow, and all callers are answered. Worker
-     * threads may still finish their work.
-     */
-    private void stop() {
-        stopped = true;
-        alarm.clear();
-        if (replica != null) {
-            saveCommitted();
-        }
-        replica = null;
-        if (refusal == null) {
-            refusal = Refusal.IO_ERROR;
-        }
-        publishQuorum();
-        status = status.withTrouble("this node is stopping", appliedIndex);
-        answerAll();
-        completeTransfer();
-    }
-
-    // --- effects --------------------------------------------------------------------------------
-
-    private final class Effects implements Step.World<IOException> {
-        @Override
-        public void persist(long ticket) {
-            Replica asking = replica;
-            storage.sync(
-                    failure ->
-                            runFor(
-                                    asking,
-                                    () -> {
-                                        if (failure == null) {
-                                            step(new Input.Persisted(ticket));
-                                        } else {
-                                            endReplica(failure);
-                                        }
-                                    }));
-        }
-
-        @Override
-        public void send(int to, Message message) {
-            links.send(to, message);
-        }
-
-        @Override
-        public void deliver(Entry entry, long requestId) {
-            Outcome outcome = state.apply(entry);
-            appliedIndex = entry.index();
-            if (requestId != 0) {
-                firstApplied.complete(null);
-                calls.answer(requestId, outcome);
-            }
-        }
-
-        @Override
-        public void refuse(long requestId, Refusal why) {
-            calls.answer(requestId, Outcome.refused(why));
-        }
-
-        @Override
-        public void takeSnapshot() {
-            Replica asking = replica;
-            storage.takeSnapshot(taken -> guard(() -> snapshotTaken(asking, taken)));
-        }
-
-        @Override
-        public void installSnapshot(SnapshotMetadata mark) {
-            Replica asking = replica;
-            storage.install(mark, usable -> runFor(asking, () -> installed(mark, usable)));
-        }
-    }
-
-    /**
-     * Runs a task with the result of other work, unless the replica that asked for it has ended.
-     */
-    private void runFor(Replica asking, Runnable task) {
-        if (replica == asking) {
-            guard(task);
-        }
-    }
-
-    private void snapshotTaken(Replica asking, SnapshotFiles.Taken taken) {
-        if (replica != asking) {
-            SnapshotFiles.discard(taken);
-        } else if (taken == null) {
-            stepLater(new Input.SnapshotFailed(), RETRY_MILLIS);
-        } else {
-            storage.offer(taken);
-            step(new Input.SnapshotTaken(taken.index(), taken.totalBytes(), taken.digest()));
-        }
-    }
-
-    private void installed(SnapshotMetadata mark, boolean usable) {
-        if (usable) {
-            appliedIndex = mark.index();
-            LOG.info(
-                    "was far behind: goes on from the leader's state as of entry {}", mark.index());
-            step(new Input.SnapshotInstalled(mark, true));
-        } else {
-            stepLater(new Input.SnapshotInstalled(mark, false), INSTALL_RETRY_MILLIS);
-        }
-    }
-
-    /** Reports a failure with a delay, so that a repeated failure costs little. */
-    private void stepLater(Input input, long millis) {
-        Replica asking = replica;
-        loop.schedule(() -> runFor(asking, () -> step(input)), millis, TimeUnit.MILLISECONDS);
-    }
-
-    // --- after each batch of inputs -------------------------------------------------------------
-
-    /**
-     * Schedules {@link #finishBatch} after all inputs that are waiting now, so that their messages
-     * are sent together.
-     */
-    private void scheduleFinishBatch() {
-        if (!isFinishScheduled) {
-            isFinishScheduled = true;
-            execute(() -> guard(this::finishBatch));
-        }
-    }
-
-    /** Sends the messages of a batch, sets the next tick and publishes the status. */
-    private void finishBatch() {
-        isFinishScheduled = false;
-        completeTransfer();
-        if (replica == null) {
-            return;
-        }
-        if (replica.log().hasUndelivered()) {
-            step(TICK);
-        }
-        links.flush();
-        if (replica != null) {
-            long now = nanos();
-            long restNanos = replica.restNanos(now);
-            alarm.set(Math.min(restNanos, publishStatus(now)), now);
-        }
-    }
-
-    /**
-     * Publishes changed indexes every {@link #STATUS_NANOS}, all other changes at once. Returns the
-     * time until there is more to publish.
-     */
-    private long publishStatus(long nowNanos) {
-        boolean isChanged = !status.hasStateOf(replica);
-        if (!isChanged && status.hasIndexesOf(replica, appliedIndex)) {
-            return Long.MAX_VALUE;
-        }
-        long restNanos = publishedAtNanos + STATUS_NANOS - nowNanos;
-        if (!isChanged && restNanos > 0) {
-            return restNanos;
-        }
-        saveCommitted();
-        if (replica != null) {
-            status = ClusterStatus.of(config.self(), replica, appliedIndex);
-            if (isChanged) {
-                linkMembers();
-                notifyListener();
-            }
-        }
-        return Long.MAX_VALUE;
-    }
-
-    private void saveCommitted() {
-        publishedAtNanos = nanos();
-        try {
-            storage.saveCommitted(replica);
-        } catch (IOException e) {
-            endReplica(e);
-        } catch (RuntimeException e) {
-            breakDown(e);
-        }
-    }
-
-    private void publishQuorum() {
-        boolean isQuorate = replica != null && replica.isQuorate();
-        if (isQuorate != quorate) {
-            quorate = isQuorate;
-            quorumListener.run();
-        }
-    }
-
-    private void notifyListener() {
-        try {
-            listener.changed(status);
-        } catch (RuntimeException e) {
-            LOG.error("a listener failed on {}", status, e);
-        }
-    }
-
-    // --- the end of a replica, and the next one -------------------------------------------------
-
-    private void endReplica(IOException cause) {
-        dropReplica(isFull(cause) ? Refusal.NO_SPACE : Refusal.IO_ERROR, cause.getMessage());
-        if (!isTemporary(cause)) {
-            logHalted(cause);
-            return;
-        }
-        warnings.warn(this, "read-only until it can be stored again: " + cause.getMessage());
-        resumeLater();
-    }
-
-    private static boolean isFull(IOException cause) {
-        return cause instanceof JournalException failure
-                && failure.reason() == JournalException.Reason.FULL;
-    }
-
-    /** Whether the cause can disappear, as a full disk can. */
-    private static boolean isTemporary(IOException cause) {
-        return isFull(cause) || !(cause instanceof JournalException);
-    }
-
-    /** Stops the replica if the task throws; otherwise it would stall silently. */
-    private void guard(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error e) {
-            breakDown(e);
-        }
-    }
-
-    /** An invariant is broken, or an entry cannot be applied. */
-    private void breakDown(Throwable cause) {
-        dropReplica(Refusal.IO_ERROR, String.valueOf(cause.getMessage()));
-        if (cause instanceof ContradictionException contradiction) {
-            listener.contradicted(contradiction.fromIndex());
-            return;
-        }
-        LOG.error(
-                "this node cannot follow the order of the cluster any more: it is read-only and"
-                        + " no part of it from here on. Keep its data directory and report this;"
-                        + " then remove the node from the cluster and let it join again",
-                cause);
-    }
-
-    private void dropReplica(Refusal why, String trouble) {
-        replica = null;
-        refusal = why;
-        publishQuorum();
-        status = status.withTrouble(trouble, appliedIndex);
-        answerAll();
-        notifyListener();
-    }
-
-    /** Answers all callers. Submitted requests time out, because others may still order them. */
-    private void answerAll() {
-        calls.refuseTaken(Refusal.TIMED_OUT);
-        calls.refuseNew(refusal);
-    }
-
-    private Replica createReplica() throws IOException {
-        long micros = environment.clockMillis().getAsLong() * MICROS_PER_MILLI;
-        ReplicaRecovery recovery = storage.recover();
-        Identity identity =
-                new Identity(
-                        config.self(),
-                        environment.random().nextLong() | 1,
-                        marks.reserveRequestIds(micros));
-        numbers = new RequestNumbers(identity, state);
-        appliedIndex = state.appliedIndex();
-        return new Replica(
-                identity,
-                RaftSettings.defaults(),
-                recovery,
-                storage,
-                state,
-                environment.random(),
-                nanos());
-    }
-
-    private void adopt(Replica newReplica) {
-        replica = newReplica;
-        refusal = null;
-        want(wanted);
-        scheduleFinishBatch();
-    }
-
-    private void resumeLater() {
-        ReplicaStorage failed = storage;
-        loop.schedule(() -> resume(failed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private void resume(ReplicaStorage failed) {
-        if (stopped || storage != failed) { // a restart makes its own replica
-            return;
-        }
-        if (storage.isInstalling()) {
-            resumeLater();
-            return;
-        }
-        try {
-            storage.checkSpace();
-            adopt(createReplica());
-            LOG.info("it can be stored again: this node takes part again");
-        } catch (IOException | RuntimeException e) {
-            if (e instanceof IOException failure && isTemporary(failure)) {
-                resumeLater();
-            } else {
-                refusal = Refusal.IO_ERROR;
-                logHalted(e);
-            }
-        }
-    }
-
-    private static void logHalted(Exception cause) {
-        LOG.error(
-                "read-only from here on, and no part of the cluster: {}; restart once the cause is"
-                        + " gone",
-                cause.getMessage(),
-                cause);
-    }
-
-    private long nanos() {
-        return environment.nanoClock().getAsLong();
     }
 }

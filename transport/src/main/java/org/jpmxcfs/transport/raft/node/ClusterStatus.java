@@ -83,6 +83,12 @@ public record ClusterStatus(
                 .orElse("");
     }
 
+    /** A member in a message: its name, or its id if the name is unknown. */
+    public String labelOf(int id) {
+        String name = nameOf(id);
+        return name.isEmpty() ? "with id " + Integer.toUnsignedLong(id) : name;
+    }
+
     /** Whether a replica would report the same, apart from indexes. */
     boolean hasStateOf(Replica replica) {
         return trouble.isEmpty()

@@ -34,8 +34,10 @@ class SuspensionTest {
         // when it comes late to its next turn
         now += 10 * RaftSettings.ELECTION_NANOS_MAX;
 
-        // then it asks nobody for votes, and goes on taking changes
+        // then it asks nobody for votes, and takes changes as soon as it has read the leader's word
         assertEquals(List.of(), step(new Input.Tick()).send);
+        assertFalse(replica.isQuorate());
+        step(HEARTBEAT);
         assertTrue(replica.isQuorate());
     }
 

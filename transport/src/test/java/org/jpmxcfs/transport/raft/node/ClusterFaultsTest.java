@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.node;
 
 import static org.jpmxcfs.transport.raft.node.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.JournalException;
@@ -147,6 +149,35 @@ class ClusterFaultsTest {
             cluster.awaitAgreement(List.of("a", "e"));
             assertEquals("", full.status().trouble());
             assertEquals(List.of(false, true), quorums);
+        }
+    }
+
+    @Test
+    void shouldLoseQuorumAndSaySoWhileItsDiskHangs() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 3)) {
+            // given
+            TestNode hanging = cluster.follower();
+            ClusterSequencer sequencer = hanging.sequencer();
+            List<Boolean> quorums = new CopyOnWriteArrayList<>();
+            sequencer.onQuorumChange(() -> quorums.add(sequencer.isQuorate()));
+            cluster.network().stopWaitingFor(hanging.id());
+
+            // when
+            CompletableFuture<Void> answering = hanging.journal().hang();
+            try {
+                assertTrue(cluster.leader().submit("missed").isDone());
+
+                // then
+                await("cached modes are told", () -> quorums.contains(false));
+                assertEquals(Refusal.NO_QUORUM, hanging.submit("refused").refusal());
+                await("it says why", () -> sequencer.trouble().orElse("").contains("disk"));
+                assertFalse(hanging.status().quorate());
+            } finally {
+                answering.complete(null);
+            }
+            await("quorum", sequencer::isQuorate);
+            cluster.awaitAgreement(List.of("missed"));
+            assertEquals("", hanging.status().trouble());
         }
     }
 

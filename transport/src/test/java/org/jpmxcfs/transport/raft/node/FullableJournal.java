@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.raft.node;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
@@ -9,10 +10,11 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 
-/** A journal whose disk can be full, or fail. */
+/** A journal whose disk can be full, fail, or hang. */
 final class FullableJournal implements Journal {
     private final Journal journal;
     private volatile JournalException.Reason trouble; // null when there is none
+    private volatile CompletableFuture<Void> answering = CompletableFuture.completedFuture(null);
     private volatile long syncCount;
     private final AtomicLong readCount = new AtomicLong();
 
@@ -22,6 +24,12 @@ final class FullableJournal implements Journal {
 
     void trouble(JournalException.Reason reason) {
         trouble = reason;
+    }
+
+    /** Writes wait until the returned future is completed. */
+    CompletableFuture<Void> hang() {
+        answering = new CompletableFuture<>();
+        return answering;
     }
 
     /** Syncs of entries that were asked for. */
@@ -35,6 +43,7 @@ final class FullableJournal implements Journal {
     }
 
     private void check() throws JournalException {
+        answering.join();
         JournalException.Reason reason = trouble;
         if (reason != null) {
             throw new JournalException(reason, "test: " + reason);

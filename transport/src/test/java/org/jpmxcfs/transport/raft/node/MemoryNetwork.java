@@ -18,8 +18,8 @@ final class MemoryNetwork {
 
     private final Map<Integer, Station> stations = new ConcurrentHashMap<>();
     private final Set<Integer> cutOff = ConcurrentHashMap.newKeySet();
-    private final PacedClock clock =
-            new PacedClock(() -> stations.values().stream().map(Station::loop).toList());
+    private final Set<Integer> unpaced = ConcurrentHashMap.newKeySet();
+    private final PacedClock clock = new PacedClock(this::pacingLoops);
     final AtomicInteger connectCount = new AtomicInteger();
     private volatile int lossPercent;
     private volatile int delayMillis;
@@ -27,6 +27,22 @@ final class MemoryNetwork {
     /** The time of all nodes. */
     PacedClock clock() {
         return clock;
+    }
+
+    private List<ScheduledExecutorService> pacingLoops() {
+        return stations.entrySet().stream()
+                .filter(station -> !unpaced.contains(station.getKey()))
+                .map(station -> station.getValue().loop())
+                .toList();
+    }
+
+    /** Lets the time pass also while the loop of this node hangs. */
+    void stopWaitingFor(int id) {
+        unpaced.add(id);
+        for (int turn = 0; turn < 2; turn++) { // the one under way may still wait for it
+            long before = clock.nanos();
+            TestCluster.await("a turn of the clock", () -> clock.nanos() != before);
+        }
     }
 
     /** The links of a node, until it is taken away. */

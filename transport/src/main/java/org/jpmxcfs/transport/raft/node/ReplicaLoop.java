@@ -1,0 +1,577 @@
+package org.jpmxcfs.transport.raft.node;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jpmxcfs.log.Journal;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.transport.RareWarnings;
+import org.jpmxcfs.transport.raft.core.ContradictionException;
+import org.jpmxcfs.transport.raft.core.Identity;
+import org.jpmxcfs.transport.raft.core.Input;
+import org.jpmxcfs.transport.raft.core.QuorumLease;
+import org.jpmxcfs.transport.raft.core.RaftSettings;
+import org.jpmxcfs.transport.raft.core.Replica;
+import org.jpmxcfs.transport.raft.core.ReplicaRecovery;
+import org.jpmxcfs.transport.raft.core.RequestNumbers;
+import org.jpmxcfs.transport.raft.core.Role;
+import org.jpmxcfs.transport.raft.core.Step;
+import org.jpmxcfs.transport.raft.wire.Message;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the replica of a node: passes inputs to it and carries out its effects, one input after the
+ * other. For the loop thread, except where a method says otherwise.
+ *
+ * <p>If something cannot be stored, the replica ends at once, as if the process had died, because
+ * it assumes that the data is stored. The node then takes no part, and only serves reads. If the
+ * cause can disappear, as with a full disk, a new replica is created from the stored state, as at a
+ * start.
+ */
+final class ReplicaLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
+    private static final Input TICK = new Input.Tick();
+    private static final long RETRY_MILLIS = 1000;
+    private static final long INSTALL_RETRY_MILLIS = 5_000; // the whole state is sent again
+    private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MICROS_PER_MILLI = 1000;
+
+    private final ClusterConfig config;
+    private final Journal journal;
+    private final ReplicatedState state;
+    private final MarkFile marks;
+    private final RollbackDetector rollback;
+    private final ScheduledExecutorService loop;
+    private final NodeEnvironment environment;
+    private final QuorumWatch quorum;
+    private final PendingCalls calls = new PendingCalls();
+    private final Effects effects = new Effects();
+    private final Alarm alarm; // rings when the replica or the status is due
+    private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
+    // Completes when a request of this process is applied.
+    private final CompletableFuture<Void> firstApplied = new CompletableFuture<>();
+
+    // Other threads read these.
+    private volatile ReplicaStorage storage; // a restart replaces it
+    private volatile Refusal refusal; // why there is no replica; null while there is one
+    private volatile ClusterStatus status;
+    private volatile long appliedIndex; // newest entry that readers see
+
+    private Links links;
+    private ClusterListener listener;
+    private Replica replica; // null while this node takes no part
+    private RequestNumbers numbers;
+    private List<Member> wanted = List.of();
+    private List<Member> linked; // at the last call of links.connect(); null before
+    private boolean isFinishScheduled; // is in the loop's queue
+    private long publishedAtNanos;
+    private CompletableFuture<Void> leadershipTransferred; // completes when this node does not lead
+    private boolean stopped;
+
+    ReplicaLoop(
+            ClusterConfig config,
+            Journal journal,
+            ReplicatedState state,
+            MarkFile marks,
+            RollbackDetector rollback,
+            ScheduledExecutorService loop,
+            NodeEnvironment environment,
+            QuorumWatch quorum) {
+        this.config = config;
+        this.journal = journal;
+        this.state = state;
+        this.marks = marks;
+        this.rollback = rollback;
+        this.loop = loop;
+        this.environment = environment;
+        this.quorum = quorum;
+        this.storage = newStorage();
+        this.status = ClusterStatus.before(config.self());
+        this.alarm = new Alarm(loop, () -> guard(this::tick));
+        this.publishedAtNanos = nanos() - STATUS_NANOS;
+    }
+
+    private ReplicaStorage newStorage() {
+        return new ReplicaStorage(config, journal, state, marks, rollback, this::execute);
+    }
+
+    // --- any thread -----------------------------------------------------------------------------
+
+    /** Creates a replica from what is stored, and hands it to the loop. There must be none. */
+    void start(Links links, ClusterListener listener) throws IOException {
+        this.links = links;
+        this.listener = listener;
+        Replica first = createReplica();
+        status = ClusterStatus.of(config.self(), first, appliedIndex);
+        execute(
+                () -> {
+                    stopped = false;
+                    adopt(first);
+                });
+    }
+
+    /** Starts again, after {@link #stop} and {@link #closeStorage}. */
+    void restart() throws IOException {
+        storage = newStorage();
+        start(links, listener);
+    }
+
+    /** Waits for the worker threads, after {@link #stop}. */
+    void closeStorage() {
+        storage.close();
+    }
+
+    /** Runs a task on the loop thread. Returns false when that has ended. */
+    boolean execute(Runnable task) {
+        try {
+            loop.execute(task);
+            return true;
+        } catch (RejectedExecutionException ended) {
+            return false;
+        }
+    }
+
+    /** Passes a call to the loop, which answers it. */
+    void submit(PendingCalls.Call call) {
+        if (calls.add(call) && !execute(() -> guard(this::takeCalls))) {
+            call.answer(Outcome.refused(Refusal.IO_ERROR));
+        }
+    }
+
+    /** Which of these requests of the last process were carried out, once that is certain. */
+    CompletableFuture<Set<Long>> carriedOut(Set<Long> requests) {
+        // On the loop, and at once: each further request takes the place of an old one.
+        return CompletableFuture.completedFuture(requests)
+                .thenComposeAsync(ids -> firstApplied.thenApply(none -> done(ids)), this::execute);
+    }
+
+    private Set<Long> done(Set<Long> requests) {
+        return requests.stream()
+                .filter(id -> state.isDone(config.self(), id))
+                .collect(Collectors.toSet());
+    }
+
+    /** Why there is no replica; null while there is one. */
+    Refusal refusal() {
+        return refusal;
+    }
+
+    /** The status that the loop has published last. */
+    ClusterStatus status() {
+        return status;
+    }
+
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
+    // --- inputs ---------------------------------------------------------------------------------
+
+    void step(Input input) {
+        if (replica == null) {
+            return;
+        }
+        try {
+            replica.step(input, nanos()).carryOut(storage, effects);
+        } catch (IOException e) {
+            endReplica(e);
+        } catch (RuntimeException | Error e) {
+            breakDown(e);
+        }
+        publishQuorum();
+        scheduleFinishBatch();
+    }
+
+    private void tick() {
+        step(
+                leadershipTransferred != null && leadsOthers()
+                        ? new Input.TransferLeadership()
+                        : TICK);
+    }
+
+    private void takeCalls() {
+        if (replica != null && replica.isQuorate()) {
+            step(new Input.Submitted(calls.take(numbers)));
+        } else {
+            calls.refuseNew(refusal == null ? Refusal.NO_QUORUM : refusal);
+        }
+    }
+
+    void want(List<Member> members) {
+        wanted = members;
+        if (replica != null && !wanted.isEmpty()) {
+            step(new Input.Wanted(wanted));
+        }
+        if (replica != null) {
+            linkMembers();
+        }
+    }
+
+    /**
+     * Keeps links to all members, current and wanted: the configuration has the newest addresses. A
+     * node that knows no members keeps its links, because any member may send it the members.
+     */
+    private void linkMembers() {
+        Map<Integer, Member> all = new LinkedHashMap<>();
+        replica.members().forEach(member -> all.put(member.id(), member));
+        wanted.forEach(member -> all.put(member.id(), member));
+        List<Member> others = all.values().stream().filter(m -> m.id() != config.self()).toList();
+        // A needless call would end the link to a leader that this node does not know as a member.
+        if (!all.isEmpty() && !others.equals(linked)) {
+            linked = others;
+            links.connect(others);
+        }
+    }
+
+    /** Hands leadership over; {@code done} completes when this node does not lead. */
+    void beginTransfer(CompletableFuture<Void> done) {
+        leadershipTransferred = done;
+        tick();
+        completeTransfer();
+    }
+
+    /** Stops handing leadership over: this node may lead again. */
+    void cancelTransfer() {
+        leadershipTransferred = null;
+    }
+
+    private void completeTransfer() {
+        if (leadershipTransferred != null && !leadsOthers()) {
+            leadershipTransferred.complete(null);
+            leadershipTransferred = null;
+        }
+    }
+
+    private boolean leadsOthers() {
+        return replica != null
+                && replica.termState().role() == Role.LEADER
+                && replica.members().stream()
+                        .anyMatch(member -> member.voter() && member.id() != config.self());
+    }
+
+    /**
+     * Ends this node's membership: no further effects follow, and all callers are answered. Worker
+     * threads may still finish their work.
+     */
+    void stop() {
+        stopped = true;
+        alarm.clear();
+        if (replica != null) {
+            saveCommitted();
+        }
+        replica = null;
+        if (refusal == null) {
+            refusal = Refusal.IO_ERROR;
+        }
+        publishQuorum();
+        status = status.withTrouble("this node is stopping", appliedIndex);
+        answerAll();
+        completeTransfer();
+    }
+
+    // --- effects --------------------------------------------------------------------------------
+
+    private final class Effects implements Step.World<IOException> {
+        @Override
+        public void persist(long ticket) {
+            Replica asking = replica;
+            storage.sync(
+                    failure ->
+                            runFor(
+                                    asking,
+                                    () -> {
+                                        if (failure == null) {
+                                            step(new Input.Persisted(ticket));
+                                        } else {
+                                            endReplica(failure);
+                                        }
+                                    }));
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            links.send(to, message);
+        }
+
+        @Override
+        public void deliver(Entry entry, long requestId) {
+            Outcome outcome = state.apply(entry);
+            appliedIndex = entry.index();
+            if (requestId != 0) {
+                firstApplied.complete(null);
+                calls.answer(requestId, outcome);
+            }
+        }
+
+        @Override
+        public void refuse(long requestId, Refusal why) {
+            calls.answer(requestId, Outcome.refused(why));
+        }
+
+        @Override
+        public void takeSnapshot() {
+            Replica asking = replica;
+            storage.takeSnapshot(taken -> guard(() -> snapshotTaken(asking, taken)));
+        }
+
+        @Override
+        public void installSnapshot(SnapshotMetadata mark) {
+            Replica asking = replica;
+            storage.install(mark, usable -> runFor(asking, () -> installed(mark, usable)));
+        }
+    }
+
+    /**
+     * Runs a task with the result of other work, unless the replica that asked for it has ended.
+     */
+    private void runFor(Replica asking, Runnable task) {
+        if (replica == asking) {
+            guard(task);
+        }
+    }
+
+    private void snapshotTaken(Replica asking, SnapshotFiles.Taken taken) {
+        if (replica != asking) {
+            SnapshotFiles.discard(taken);
+        } else if (taken == null) {
+            stepLater(new Input.SnapshotFailed(), RETRY_MILLIS);
+        } else {
+            storage.offer(taken);
+            step(new Input.SnapshotTaken(taken.index(), taken.totalBytes(), taken.digest()));
+        }
+    }
+
+    private void installed(SnapshotMetadata mark, boolean usable) {
+        if (usable) {
+            appliedIndex = mark.index();
+            LOG.info(
+                    "was far behind: goes on from the leader's state as of entry {}", mark.index());
+            step(new Input.SnapshotInstalled(mark, true));
+        } else {
+            stepLater(new Input.SnapshotInstalled(mark, false), INSTALL_RETRY_MILLIS);
+        }
+    }
+
+    /** Reports a failure with a delay, so that a repeated failure costs little. */
+    private void stepLater(Input input, long millis) {
+        Replica asking = replica;
+        loop.schedule(() -> runFor(asking, () -> step(input)), millis, TimeUnit.MILLISECONDS);
+    }
+
+    // --- after each batch of inputs -------------------------------------------------------------
+
+    /**
+     * Schedules {@link #finishBatch} after all inputs that are waiting now, so that their messages
+     * are sent together.
+     */
+    private void scheduleFinishBatch() {
+        if (!isFinishScheduled) {
+            isFinishScheduled = true;
+            execute(() -> guard(this::finishBatch));
+        }
+    }
+
+    /** Sends the messages of a batch, sets the next tick and publishes the status. */
+    private void finishBatch() {
+        isFinishScheduled = false;
+        completeTransfer();
+        if (replica == null) {
+            return;
+        }
+        if (replica.log().hasUndelivered()) {
+            step(TICK);
+        }
+        links.flush();
+        if (replica != null) {
+            long now = nanos();
+            long restNanos = replica.restNanos(now);
+            alarm.set(Math.min(restNanos, publishStatus(now)), now);
+        }
+    }
+
+    /**
+     * Publishes changed indexes every {@link #STATUS_NANOS}, all other changes at once. Returns the
+     * time until there is more to publish.
+     */
+    private long publishStatus(long nowNanos) {
+        boolean isChanged = !status.hasStateOf(replica);
+        if (!isChanged && status.hasIndexesOf(replica, appliedIndex)) {
+            return Long.MAX_VALUE;
+        }
+        long restNanos = publishedAtNanos + STATUS_NANOS - nowNanos;
+        if (!isChanged && restNanos > 0) {
+            return restNanos;
+        }
+        saveCommitted();
+        if (replica != null) {
+            status = ClusterStatus.of(config.self(), replica, appliedIndex);
+            if (isChanged) {
+                linkMembers();
+                notifyListener();
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private void saveCommitted() {
+        publishedAtNanos = nanos();
+        try {
+            storage.saveCommitted(replica);
+        } catch (IOException e) {
+            endReplica(e);
+        } catch (RuntimeException e) {
+            breakDown(e);
+        }
+    }
+
+    private void publishQuorum() {
+        quorum.follow(replica == null ? QuorumLease.NONE : replica.lease(), nanos());
+    }
+
+    private void notifyListener() {
+        try {
+            listener.changed(status);
+        } catch (RuntimeException e) {
+            LOG.error("a listener failed on {}", status, e);
+        }
+    }
+
+    // --- the end of a replica, and the next one -------------------------------------------------
+
+    private void endReplica(IOException cause) {
+        dropReplica(isFull(cause) ? Refusal.NO_SPACE : Refusal.IO_ERROR, cause.getMessage());
+        if (!isTemporary(cause)) {
+            logHalted(cause);
+            return;
+        }
+        warnings.warn(this, "read-only until it can be stored again: " + cause.getMessage());
+        resumeLater();
+    }
+
+    private static boolean isFull(IOException cause) {
+        return cause instanceof JournalException failure
+                && failure.reason() == JournalException.Reason.FULL;
+    }
+
+    /** Whether the cause can disappear, as a full disk can. */
+    private static boolean isTemporary(IOException cause) {
+        return isFull(cause) || !(cause instanceof JournalException);
+    }
+
+    /** Stops the replica if the task throws; otherwise it would stall silently. */
+    private void guard(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            breakDown(e);
+        }
+    }
+
+    /** An invariant is broken, or an entry cannot be applied. */
+    private void breakDown(Throwable cause) {
+        dropReplica(Refusal.IO_ERROR, String.valueOf(cause.getMessage()));
+        if (cause instanceof ContradictionException contradiction) {
+            listener.contradicted(contradiction.fromIndex());
+            return;
+        }
+        LOG.error(
+                "this node cannot follow the order of the cluster any more: it is read-only and"
+                        + " no part of it from here on. Keep its data directory and report this;"
+                        + " then remove the node from the cluster and let it join again",
+                cause);
+    }
+
+    private void dropReplica(Refusal why, String trouble) {
+        replica = null;
+        refusal = why;
+        publishQuorum();
+        status = status.withTrouble(trouble, appliedIndex);
+        answerAll();
+        notifyListener();
+    }
+
+    /** Answers all callers. Submitted requests time out, because others may still order them. */
+    private void answerAll() {
+        calls.refuseTaken(Refusal.TIMED_OUT);
+        calls.refuseNew(refusal);
+    }
+
+    private Replica createReplica() throws IOException {
+        long micros = environment.clockMillis().getAsLong() * MICROS_PER_MILLI;
+        ReplicaRecovery recovery = storage.recover();
+        Identity identity =
+                new Identity(
+                        config.self(),
+                        environment.random().nextLong() | 1,
+                        marks.reserveRequestIds(micros));
+        numbers = new RequestNumbers(identity, state);
+        appliedIndex = state.appliedIndex();
+        return new Replica(
+                identity,
+                RaftSettings.defaults(),
+                recovery,
+                storage,
+                state,
+                environment.random(),
+                nanos());
+    }
+
+    private void adopt(Replica newReplica) {
+        replica = newReplica;
+        refusal = null;
+        want(wanted);
+        scheduleFinishBatch();
+    }
+
+    private void resumeLater() {
+        ReplicaStorage failed = storage;
+        loop.schedule(() -> resume(failed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void resume(ReplicaStorage failed) {
+        if (stopped || storage != failed) { // a restart makes its own replica
+            return;
+        }
+        if (storage.isInstalling()) {
+            resumeLater();
+            return;
+        }
+        try {
+            storage.checkSpace();
+            adopt(createReplica());
+            LOG.info("the journal is writable again; rejoining the cluster");
+        } catch (IOException | RuntimeException e) {
+            if (e instanceof IOException failure && isTemporary(failure)) {
+                resumeLater();
+            } else {
+                refusal = Refusal.IO_ERROR;
+                logHalted(e);
+            }
+        }
+    }
+
+    private static void logHalted(Exception cause) {
+        LOG.error(
+                "read-only from here on, and no part of the cluster: {}; restart once the cause is"
+                        + " gone",
+                cause.getMessage(),
+                cause);
+    }
+
+    private long nanos() {
+        return environment.nanoClock().getAsLong();
+    }
+}
