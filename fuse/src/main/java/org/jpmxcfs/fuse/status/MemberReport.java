@@ -20,6 +20,8 @@ package org.jpmxcfs.fuse.status;
  * @param doubt why it is not trusted: {@link #POWER_FAILURE} or {@link #OLDER_DATA}; otherwise null
  * @param wentOnWithout the members that may have had newer changes, but did not come back in time
  *     after its power failure; normally null
+ * @param quorate whether it takes changes; null also if it is away, or of an older version
+ * @param trouble the fault of its own for which it takes none; otherwise null
  */
 public record MemberReport(
         String role,
@@ -35,7 +37,9 @@ public record MemberReport(
         String version,
         String runsAs,
         String doubt,
-        String wentOnWithout) {
+        String wentOnWithout,
+        Boolean quorate,
+        String trouble) {
     /** Changes may be missing that were not synced when its machine lost power. */
     public static final String POWER_FAILURE = "power failure";
 
@@ -45,7 +49,7 @@ public record MemberReport(
     public static final MemberReport NONE =
             new MemberReport(
                     null, null, null, null, null, null, null, null, null, null, null, null, null,
-                    null);
+                    null, null, null);
 
     /** The same of a member that is away: what it was says nothing of what it is. */
     public MemberReport ofAbsent() {
@@ -63,7 +67,9 @@ public record MemberReport(
                 version,
                 runsAs,
                 doubt,
-                wentOnWithout);
+                wentOnWithout,
+                null,
+                null);
     }
 
     /** Whether this is known to come from a program that cannot read such mutations. */

@@ -97,6 +97,7 @@ public record OrderStatus(
      * @param address its address; empty if unknown
      * @param self whether this is the reporting node
      * @param voter whether it counts for a majority
+     * @param online whether it is linked with this node and takes changes; true for this node
      * @param roundTripMicros round-trip time of a message; 0 if unknown
      * @param report the state that it has announced
      * @param lag number of committed entries that it has not applied
@@ -169,6 +170,22 @@ public record OrderStatus(
             String where = aheadMillis > 0 ? "ahead" : "behind";
             long seconds = Math.abs(aheadMillis) / 1_000;
             return Optional.of("the clock of %s is %d s %s".formatted(name, seconds, where));
+        }
+
+        /** Whether its daemon answers this node, also if it takes no changes. */
+        public boolean isLinked() {
+            return online || report.quorate() != null;
+        }
+
+        /** Why it is offline although its daemon answers; otherwise empty. */
+        public Optional<String> refusal() {
+            if (online || !isLinked()) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    report.trouble() == null
+                            ? "it has no quorum; run 'jpmxcfs cluster status' there"
+                            : report.trouble());
         }
 
         /** Whether it votes without being a node of Proxmox. */

@@ -28,8 +28,22 @@ class NodeStatusTest {
         // given
         MemberReport report =
                 new MemberReport(
-                        "leader", 3L, 9L, 8L, 8L, true, false, 4L, 3, 5L, "1", "node1", null,
-                        "node2");
+                        "leader",
+                        3L,
+                        9L,
+                        8L,
+                        8L,
+                        true,
+                        false,
+                        4L,
+                        3,
+                        5L,
+                        "1",
+                        "node1",
+                        null,
+                        "node2",
+                        false,
+                        "no space");
         Cluster cluster =
                 new Cluster(
                         null, "home", 2, true, "a", "leader", 3L, "", 7, null, Map.of("id", "x"));

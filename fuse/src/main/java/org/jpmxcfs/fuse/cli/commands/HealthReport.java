@@ -119,7 +119,7 @@ final class HealthReport {
     private void addMember(OrderStatus.Member member, long nowSeconds) {
         String name = member.name();
         if (!member.online()) {
-            String why = member.linkTrouble();
+            String why = member.refusal().orElse(member.linkTrouble());
             add(
                     Level.WARNING,
                     name

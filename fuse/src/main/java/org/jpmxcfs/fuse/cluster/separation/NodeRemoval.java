@@ -56,13 +56,13 @@ public record NodeRemoval(
                             .formatted(node));
         }
         for (OrderStatus.Member other : order.members()) {
-            if (other.online() && other.name().equals(node)) {
+            if (other.isLinked() && other.name().equals(node)) {
                 throw new UserException(
                         "%s is online: run 'jpmxcfs node separate' there, or switch it off for good"
                                 .formatted(node));
             }
             // A node that gets another name runs under the earlier one until its next start.
-            if (other.online()
+            if (other.isLinked()
                     && isMember
                     && other.id() == Integer.toUnsignedLong(configured.get().id())) {
                 throw new UserException(

@@ -388,7 +388,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
         while (!task.isStopped()
                 && System.nanoTime() - startNanos < OTHERS_NANOS_MAX
                 && !host.ordering().status().members().stream()
-                        .filter(member -> member.online() && !member.self())
+                        .filter(member -> member.isLinked() && !member.self())
                         .map(member -> member.report().appliedIndex())
                         .allMatch(index -> index != null && index >= decidedIndex)) {
             task.rest(READY_NANOS);

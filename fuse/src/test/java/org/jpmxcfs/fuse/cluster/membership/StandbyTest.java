@@ -35,6 +35,7 @@ class StandbyTest {
 
         // then
         Until.holds("it has a copy", () -> standby.files.read("storage.cfg").isPresent());
+        Until.holds("all are online", () -> one.member.status().onlineCount() == 3);
         OrderStatus.Member seen =
                 one.member.status().members().stream()
                         .filter(member -> member.name().equals("office"))

@@ -121,6 +121,8 @@ public final class ClusterStatusCommand extends PrintingCommand {
             if (member.linkTrouble() != null) {
                 troubles.add("no link to " + member.name() + ": " + member.linkTrouble());
             }
+            member.refusal()
+                    .ifPresent(why -> troubles.add(member.name() + " takes no changes: " + why));
             member.clockTrouble().ifPresent(troubles::add);
         }
         if (!troubles.isEmpty()) {

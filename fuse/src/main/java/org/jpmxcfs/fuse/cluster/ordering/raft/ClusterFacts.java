@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.raft.core.Role;
+import org.jpmxcfs.transport.raft.node.ClusterSequencer;
 import org.jpmxcfs.transport.raft.node.ClusterStatus;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
@@ -71,10 +72,11 @@ record ClusterFacts(
 
     static MemberReport report(
             long timeMillis,
-            ClusterStatus status,
+            ClusterSequencer sequencer,
             boolean isDivergent,
             LinkIdentity identity,
             MemberReports reports) {
+        ClusterStatus status = sequencer.status();
         return new MemberReport(
                 role(status),
                 status.term(),
@@ -93,7 +95,9 @@ record ClusterFacts(
                     case UNSYNCED -> MemberReport.POWER_FAILURE;
                     case ANYTHING -> MemberReport.OLDER_DATA;
                 },
-                status.quorate() && status.waitedInVain() ? missing(status, reports) : null);
+                status.quorate() && status.waitedInVain() ? missing(status, reports) : null,
+                sequencer.isQuorate(),
+                sequencer.trouble().orElse(null));
     }
 
     /** The voters that were not heard since this node started; null if there are none. */
@@ -127,13 +131,13 @@ record ClusterFacts(
     private String doubtTrouble() {
         if (status.quorate()) {
             return status.members().stream()
-                    .filter(member -> isOnline(member) && reportOf(member).wentOnWithout() != null)
+                    .filter(member -> isLinked(member) && reportOf(member).wentOnWithout() != null)
                     .map(member -> wentOn(member.name(), reportOf(member).wentOnWithout()))
                     .findFirst()
                     .orElse("");
         }
         String awaited =
-                names(members().stream().filter(member -> member.voter() && !isOnline(member)));
+                names(members().stream().filter(member -> member.voter() && !isLinked(member)));
         String unpowered = inDoubt(MemberReport.POWER_FAILURE);
         String outdated = inDoubt(MemberReport.OLDER_DATA);
         if (awaited != null && outdated != null) {
@@ -147,18 +151,18 @@ record ClusterFacts(
     }
 
     private static String wentOn(String name, String missing) {
-        return "%s lost power, and the cluster went on without %s: changes of the last 20 ms before may be lost, and all older ones are kept; the log of %s will name those that only it has"
+        return "%s lost power, and the cluster went on without %s: changes of the last 20 ms before may be lost, of frequently rewritten files the last 5 s (--sync-window), and of locks and the status of HA the last 30 s; the log of %s will name those that only it has"
                 .formatted(name, missing, missing);
     }
 
     private String inDoubt(String doubt) {
         return names(
                 members().stream()
-                        .filter(member -> isOnline(member))
+                        .filter(member -> isLinked(member))
                         .filter(member -> doubt.equals(reportOf(member).doubt())));
     }
 
-    private boolean isOnline(Member member) {
+    private boolean isLinked(Member member) {
         LinkStatus link = links.get(member.id());
         return member.id() == status.self() || (link != null && link.isUp());
     }
@@ -184,8 +188,8 @@ record ClusterFacts(
     private OrderStatus.Member statusOf(Member member, long committed) {
         boolean isSelf = member.id() == status.self();
         LinkStatus link = links.get(member.id());
-        boolean isOnline = isOnline(member);
-        long roundTrip = isOnline && !isSelf ? link.roundTripNanos() : 0;
+        boolean isLinked = isLinked(member);
+        long roundTrip = isLinked && !isSelf ? link.roundTripNanos() : 0;
         MemberReport report = reportOf(member);
         Optional<ClusterVerification.Result> verified = verification.of(member.id());
         return new OrderStatus.Member(
@@ -195,16 +199,16 @@ record ClusterFacts(
                 member.port(),
                 isSelf,
                 member.voter(),
-                isOnline,
+                isSelf || reports.isOnline(member.id()),
                 TimeUnit.NANOSECONDS.toMicros(roundTrip),
-                isOnline ? report : report.ofAbsent(),
+                isLinked ? report : report.ofAbsent(),
                 report.appliedIndex() == null
                         ? null
                         : Math.max(0, committed - report.appliedIndex()),
                 verified.map(ClusterVerification.Result::index).orElse(null),
                 verified.map(ClusterVerification.Result::digest).orElse(null),
-                isOnline && !isSelf ? reports.clockAheadMillis(member.id()) : null,
-                isOnline || link == null || link.fault().isEmpty() ? null : link.fault(),
+                isLinked && !isSelf ? reports.clockAheadMillis(member.id()) : null,
+                isLinked || link == null || link.fault().isEmpty() ? null : link.fault(),
                 member.kind() == Member.Kind.NODE
                         ? null
                         : member.kind().name().toLowerCase(Locale.ROOT));

@@ -2,19 +2,12 @@ package org.jpmxcfs.fuse.cluster.ordering.raft;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.firewall.PortRules;
@@ -23,15 +16,11 @@ import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.membership.MemberEnrolment;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
-import org.jpmxcfs.fuse.cluster.ordering.TreeState;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile;
 import org.jpmxcfs.fuse.status.MemberReport;
 import org.jpmxcfs.fuse.status.OrderStatus;
-import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.log.DatedCopy;
-import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Member;
@@ -41,18 +30,14 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.Materializer;
-import org.jpmxcfs.materializer.history.Replayer;
-import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
-import org.jpmxcfs.transport.broadcast.StatusReceiver;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 import org.jpmxcfs.transport.netty.LinkSettings;
 import org.jpmxcfs.transport.netty.LoopThread;
 import org.jpmxcfs.transport.netty.NettyLinks;
-import org.jpmxcfs.transport.raft.node.Alarm;
 import org.jpmxcfs.transport.raft.node.ClusterConfig;
 import org.jpmxcfs.transport.raft.node.ClusterListener;
 import org.jpmxcfs.transport.raft.node.ClusterSequencer;
@@ -66,25 +51,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of a cluster of this program's own. It owns the sequencer and the links to other
- * members, follows corosync.conf, exchanges status values, and replaces its state by that of
- * another member if it turns out to be wrong.
+ * A member of a Raft cluster: starts, connects and stops its parts, follows corosync.conf, and says
+ * how it is. {@link MemberExchange} has what members tell each other beside the journal, {@link
+ * Rejoin} the replacement of a wrong state.
  */
 public final class ClusterMember extends ClusterOrdering {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
-
-    // Keys of what members publish; those of status entries begin with the last one.
-    private static final String REPORT_KEY = "r";
-    private static final String CHECKSUMS_KEY = "c";
-    private static final String DIGEST_KEY = "d";
-    private static final char STATUS = 's';
-
-    private static final long EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10); // without news
     private static final long ADDRESS_MILLIS = 5_000; // normally there is quorum by then
-    private static final long REJOIN_MILLIS = 5_000; // after a failure
-    private static final long STATUS_MILLIS = 120; // after that time it has the newest indexes
-    private static final long STOP_MILLIS_MAX = 5_000;
     private static final int ENROLMENT_THREADS = 2;
     private static final int ENROLMENT_QUEUE = 16;
 
@@ -96,26 +69,16 @@ public final class ClusterMember extends ClusterOrdering {
     private final RollbackDetector rollback;
 
     private final LoopThread loop = new LoopThread("cluster");
-    // Runs tasks that take longer than the loop may wait.
-    private final ExecutorService watch =
-            Executors.newSingleThreadExecutor(DaemonThreads.factory("cluster-watch"));
+    private final WatchThread watch = new WatchThread();
     private final ExecutorService enrolment =
             DaemonThreads.pool("enrolment", ENROLMENT_THREADS, ENROLMENT_QUEUE);
 
-    private final Alarm nextExchange = new Alarm(loop.executor(), this::exchange);
-    private final MemberReports reports = new MemberReports();
     private final MemberConfig config;
-    private final Divergence divergence;
-    private final ClusterVerification verification;
-    private final MemberState state;
     private final ClusterSequencer sequencer;
     private final SequencedFiles files;
-    private volatile MemberReport announced = MemberReport.NONE;
-    private volatile long announcedNanos;
-    private volatile int promptReports; // go out each second, so that others compare the clocks
+    private final Rejoin rejoin;
+    private final MemberExchange exchange;
     private volatile NettyLinks links; // null before begin() and after it failed
-    private volatile String rejoinTrouble = ""; // why the state cannot be given up yet
-    private boolean hasLostChanges; // that the cluster lacks; watch thread only
 
     /**
      * Creates a member that has not begun; journal and materializer remain the caller's.
@@ -144,17 +107,12 @@ public final class ClusterMember extends ClusterOrdering {
                 new MemberConfig(
                         nodeId,
                         materializer::tree,
-                        this::runOnWatchThread,
+                        watch,
                         new HostConfig(hostConfig),
                         new HostConfig(stored.directory().resolve("corosync.conf")),
                         this::named,
                         this::follow);
-        this.divergence = new Divergence(nodeId, new Resync());
-        materializer.repair().onFailure(divergence::onUnreadable);
-        this.verification =
-                new ClusterVerification(
-                        nodeId, materializer, watch, digest -> links.publish(DIGEST_KEY, digest));
-        this.state = new MemberState();
+        MemberState state = new MemberState(materializer, data, this::applied, this::replaced);
         this.sequencer =
                 new ClusterSequencer(
                         ClusterConfig.of(nodeId, stored.directory(), durability),
@@ -165,15 +123,36 @@ public final class ClusterMember extends ClusterOrdering {
                         loop.executor(),
                         NodeEnvironment.ofMachine());
         this.files = new SequencedFiles(materializer::tree, sequencer);
+        this.rejoin =
+                new Rejoin(
+                        stored.marks(),
+                        journal,
+                        materializer,
+                        data.database(),
+                        state,
+                        sequencer,
+                        watch,
+                        config::reportMembers);
+        this.exchange =
+                new MemberExchange(
+                        identity.link(),
+                        materializer,
+                        sequencer,
+                        config,
+                        loop.executor(),
+                        watch,
+                        rejoin,
+                        (key, value) -> links.publish(key, value));
     }
 
     // --- start and stop -------------------------------------------------------------------------
 
     @Override
     public void begin(StatusEntries statusEntries) throws IOException {
-        resumeRejoin();
+        rejoin.resume();
         super.begin(statusEntries);
-        Events events = new Events(statusEntries);
+        exchange.receiveInto(statusEntries);
+        Events events = new Events();
         links =
                 new NettyLinks(
                         loop,
@@ -182,12 +161,12 @@ public final class ClusterMember extends ClusterOrdering {
                         LinkSettings.defaults(),
                         events,
                         newEnrolment());
-        statusEntries.publishTo((key, value) -> links.publish(STATUS + key, value));
+        statusEntries.publishTo(exchange::publishStatusEntry);
         sequencer.start(links, events);
         materializer.tree().listeners().add(config);
-        runOnWatchThread(config::follow);
-        runLater(this::warnOfAddress, ADDRESS_MILLIS);
-        loop.executor().execute(this::exchange);
+        watch.execute(config::follow);
+        watch.executeLater(this::warnOfAddress, ADDRESS_MILLIS);
+        loop.executor().execute(exchange::round);
     }
 
     private void follow(List<Member> members) {
@@ -235,9 +214,8 @@ public final class ClusterMember extends ClusterOrdering {
     @Override
     public void close() {
         materializer.tree().listeners().remove(config);
-        watch.shutdownNow();
         enrolment.shutdownNow();
-        DaemonThreads.drain(watch, STOP_MILLIS_MAX);
+        watch.close();
         // Where the cluster has decided to use another engine, this one needs no further leader.
         if (links != null && !materializer.tree().isSealed()) {
             sequencer.transferLeadership();
@@ -248,22 +226,6 @@ public final class ClusterMember extends ClusterOrdering {
             links.close();
         }
         loop.close();
-    }
-
-    private void runLater(Runnable task, long millis) {
-        try {
-            loop.executor().schedule(() -> runOnWatchThread(task), millis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException stopping) {
-            LOG.debug("this node is stopping", stopping);
-        }
-    }
-
-    private void runOnWatchThread(Runnable task) {
-        try {
-            watch.execute(task);
-        } catch (RejectedExecutionException stopping) {
-            LOG.debug("this node is stopping", stopping);
-        }
     }
 
     // --- changes and commands -------------------------------------------------------------------
@@ -342,9 +304,9 @@ public final class ClusterMember extends ClusterOrdering {
                         now,
                         config.current(),
                         linkStatus(),
-                        reports,
-                        verification,
-                        reportOf(now, System.currentTimeMillis()),
+                        exchange.reports(),
+                        exchange.verification(),
+                        exchange.ownReport(System.currentTimeMillis()),
                         trouble(),
                         fencingRisk(now.members()))
                 .asStatus();
@@ -363,8 +325,9 @@ public final class ClusterMember extends ClusterOrdering {
 
     private String trouble() {
         NettyLinks present = links;
-        if (!rejoinTrouble.isEmpty()) {
-            return rejoinTrouble;
+        String ofRejoin = rejoin.trouble();
+        if (!ofRejoin.isEmpty()) {
+            return ofRejoin;
         }
         String ofConfig = config.trouble();
         if (present == null || !ofConfig.isEmpty()) {
@@ -376,9 +339,11 @@ public final class ClusterMember extends ClusterOrdering {
 
     /** What to do if this machine has moved to another network; empty if it has not. */
     private String addressTrouble() {
+        if (sequencer.isQuorate()) {
+            return "";
+        }
         return config.members().stream()
                 .filter(member -> member.id() == identity.link().nodeId())
-                .filter(member -> !sequencer.isQuorate())
                 .filter(member -> StoredMember.isOfAnotherMachine(member.address()))
                 .map(
                         member ->
@@ -389,7 +354,6 @@ public final class ClusterMember extends ClusterOrdering {
 
     @Override
     protected Configured configured() {
-        Map<Integer, LinkStatus> linked = linkStatus();
         return config.current()
                 .map(
                         conf ->
@@ -398,7 +362,7 @@ public final class ClusterMember extends ClusterOrdering {
                                         conf.configVersion(),
                                         config.members().stream()
                                                 .filter(member -> member.kind() == Kind.NODE)
-                                                .map(member -> shown(member, linked))
+                                                .map(this::shown)
                                                 .toList()))
                 .orElse(Configured.NONE);
     }
@@ -410,29 +374,35 @@ public final class ClusterMember extends ClusterOrdering {
         String runsAs =
                 isSelf
                         ? identity.link().nodeName()
-                        : reports.of(configured.id()).map(MemberReport::runsAs).orElse(null);
+                        : exchange.reports()
+                                .of(configured.id())
+                                .map(MemberReport::runsAs)
+                                .orElse(null);
         return present.isEmpty() || configured.name().equals(runsAs)
                 ? configured
                 : configured.withName(present);
     }
 
-    private MembersFile.Member shown(Member member, Map<Integer, LinkStatus> linked) {
-        LinkStatus link = linked.get(member.id());
+    /** As in pmxcfs, a node is online for itself also without quorum. */
+    private MembersFile.Member shown(Member member) {
         boolean isSelf = member.id() == identity.link().nodeId();
-        boolean isOnline = isSelf || (link != null && link.isUp());
+        boolean isOnline = isSelf || exchange.reports().isOnline(member.id());
         return new MembersFile.Member(member.name(), member.id(), isOnline, member.address());
     }
 
-    // --- exchange with other members ------------------------------------------------------------
+    // --- events ---------------------------------------------------------------------------------
 
-    /** Receives what happens in the cluster, and what other members publish. */
+    private void applied(Entry entry, Outcome outcome) {
+        exchange.applied(entry, outcome);
+    }
+
+    private void replaced() {
+        loop.executor().execute(exchange::replaced);
+    }
+
+    /** Logs what happens in the cluster, and passes it on; on the loop thread. */
     private final class Events implements ClusterListener, LinkListener {
-        private final StatusReceiver entries;
         private ClusterStatus last; // null before the first
-
-        Events(StatusEntries entries) {
-            this.entries = new StatusReceiver(entries, id -> sequencer.status().nameOf(id));
-        }
 
         @Override
         public void received(int from, Message message) {
@@ -441,42 +411,27 @@ public final class ClusterMember extends ClusterOrdering {
 
         @Override
         public void published(int from, String key, byte[] value) {
-            switch (key) {
-                case REPORT_KEY -> reports.receive(from, nameFor(from), value);
-                case CHECKSUMS_KEY -> divergence.onReceived(from, value);
-                case DIGEST_KEY -> verification.received(from, value);
-                default -> {
-                    if (key.charAt(0) == STATUS && key.length() > 1) {
-                        entries.receive(from, key.substring(1), value);
-                    }
-                }
-            }
+            exchange.received(from, key, value);
         }
 
         @Override
         public void restarted(int member) {
-            reports.forget(member);
-            divergence.forget(member);
-            verification.forget(member);
-            entries.restarted(member);
+            exchange.restarted(member);
         }
 
         @Override
         public void contradicted(long fromIndex) {
-            runOnWatchThread(() -> logLostChanges(fromIndex));
-            divergence.requestResync(
-                    "CRITICAL: this node has changes that the cluster lacks, from entry %d on, after an older copy of a data directory or a power failure: its state is kept beside the database"
-                            .formatted(fromIndex));
+            exchange.contradicted(fromIndex);
         }
 
         @Override
         public void changed(int member, boolean isUp) {
             sequencer.changed(member, isUp);
-            if (isUp) {
-                promptReports = MemberReports.CLOCKS_COMPARED; // it may know nothing of this one
-                nextExchange.set(0, System.nanoTime());
-            }
-            LOG.info("node {} is {}", nameFor(member), isUp ? "online" : "offline");
+            exchange.linkChanged(member, isUp);
+            LOG.info(
+                    "node {} is {}",
+                    sequencer.status().labelOf(member),
+                    isUp ? "online" : "offline");
         }
 
         @Override
@@ -488,210 +443,14 @@ public final class ClusterMember extends ClusterOrdering {
                                 : "the cluster has no quorum: read-only");
             }
             if (status.leader() != 0 && (last == null || status.leader() != last.leader())) {
-                LOG.info("node {} leads in term {}", nameFor(status.leader()), status.term());
+                LOG.info(
+                        "node {} leads in term {}", status.labelOf(status.leader()), status.term());
             }
             if (!status.trouble().isEmpty() && (last == null || last.trouble().isEmpty())) {
                 LOG.error("this node takes no part in the cluster: {}", status.trouble());
             }
-            divergence.setMembers(status.members().stream().map(Member::id).toList());
             last = status;
-            entries.namesChanged();
-        }
-
-        private String nameFor(int member) {
-            String name = sequencer.status().nameOf(member);
-            return name.isEmpty() ? "with id " + Integer.toUnsignedLong(member) : name;
-        }
-    }
-
-    /**
-     * Sends other members what is new, and compares the states: each second while one is linked.
-     */
-    private void exchange() {
-        try {
-            if (config.isReportDue()) {
-                runOnWatchThread(config::reportMembers);
-            }
-            if (isReportDue()) {
-                promptReports = Math.max(0, promptReports - 1);
-                runOnWatchThread(this::publishReport);
-            }
-            divergence.compare();
-            if (verification.isOutvoted(sequencer.status().members().size())) {
-                divergence.requestResync(
-                        "the contents of this node's state differ from those of the majority as of entry "
-                                + verification.index());
-            }
-        } catch (RuntimeException e) {
-            LOG.error("the states of the nodes could not be compared; it is tried again", e);
-        }
-        if (linkedCount() > 0) {
-            nextExchange.set(EXCHANGE_NANOS, System.nanoTime());
-        }
-    }
-
-    private long linkedCount() {
-        return linkStatus().values().stream().filter(LinkStatus::isUp).count();
-    }
-
-    /** Whether this node has to say something else than at last, or has been silent for long. */
-    private boolean isReportDue() {
-        MemberReport last = announced;
-        return promptReports > 0
-                || System.nanoTime() - announcedNanos >= REPORT_NANOS
-                || last.timeMillis() == null
-                || !last.equals(reportOf(sequencer.status(), last.timeMillis()));
-    }
-
-    private void publishReport() {
-        try {
-            MemberReport report = reportOf(sequencer.status(), System.currentTimeMillis());
-            announced = report;
-            announcedNanos = System.nanoTime();
-            links.publish(REPORT_KEY, StatusJson.bytes(report));
-        } catch (RuntimeException e) {
-            LOG.error("the report of this node was not sent to the other nodes", e);
-        }
-    }
-
-    private MemberReport reportOf(ClusterStatus status, long timeMillis) {
-        return ClusterFacts.report(
-                timeMillis, status, divergence.isDivergent(), identity.link(), reports);
-    }
-
-    // --- the state, and its replacement ---------------------------------------------------------
-
-    /** The tree of this member and the base of its journal; each new state is compared. */
-    private final class MemberState extends TreeState {
-        private volatile boolean isInvalidated; // still readable, until a snapshot replaces it
-
-        MemberState() {
-            super(materializer);
-        }
-
-        @Override
-        public Outcome apply(Entry entry) {
-            Outcome outcome = super.apply(entry);
-            divergence.onApplied(entry.index(), materializer.tree().checksum());
-            verification.applied(entry);
-            if (outcome.isDone() && materializer.tree().isSealed()) {
-                // The others wait to hear that this member has applied the decision.
-                runLater(ClusterMember.this::publishReport, STATUS_MILLIS);
-            }
-            return outcome;
-        }
-
-        @Override
-        public long appliedIndex() {
-            return isInvalidated ? 0 : super.appliedIndex();
-        }
-
-        /**
-         * {@inheritDoc}
-         *
-         * <p>If a crash leaves no base, the next start writes one.
-         */
-        @Override
-        public void install(Path file, long index) throws IOException {
-            super.install(file, index);
-            isInvalidated = false;
-            loop.executor()
-                    .execute(
-                            () -> {
-                                divergence.onReplaced();
-                                sequencer.suspend("");
-                            });
-            materializer.baseLock().lock();
-            try {
-                Files.deleteIfExists(data.base());
-                copyTo(data.base());
-            } finally {
-                materializer.baseLock().unlock();
-            }
-        }
-    }
-
-    /** Replaces a wrong state by that of another member. */
-    private final class Resync implements Divergence.Remedy {
-        @Override
-        public void publish(byte[] value) {
-            links.publish(CHECKSUMS_KEY, value);
-        }
-
-        @Override
-        public void resync() {
-            sequencer.suspend(Divergence.TROUBLE);
-            runOnWatchThread(ClusterMember.this::rejoin);
-        }
-
-        @Override
-        public boolean isMajorityElsewhere() {
-            return 2 * linkedCount() > sequencer.status().members().size();
-        }
-    }
-
-    private void logLostChanges(long fromIndex) {
-        hasLostChanges = true;
-        Set<String> paths = new TreeSet<>();
-        try (JournalReader lost = journal.reader(Math.max(fromIndex, journal.firstIndex()))) {
-            Tree tree = materializer.tree();
-            for (Entry entry = lost.next();
-                    entry != null && entry.index() <= materializer.tree().appliedIndex();
-                    entry = lost.next()) {
-                paths.addAll(Replayer.pathsOf(entry, tree));
-            }
-        } catch (IOException e) {
-            LOG.error("the changes that are lost cannot be listed: {}", e.getMessage());
-        }
-        paths.forEach(path -> LOG.error("lost, as the cluster lacks it: a change of {}", path));
-    }
-
-    /** Invalidates journal and state, and takes part as a node that has just joined. */
-    private void rejoin() {
-        try {
-            if (hasLostChanges) {
-                keepState();
-            }
-            sequencer.halt();
-            invalidateState();
-            sequencer.restart();
-            config.reportMembers();
-            rejoinTrouble = "";
-        } catch (IOException | RuntimeException e) {
-            String trouble =
-                    "this node needs the state of another one, and cannot store it yet: "
-                            + e.getMessage();
-            if (!trouble.equals(rejoinTrouble)) {
-                LOG.error("{}; it is tried again", trouble);
-                rejoinTrouble = trouble;
-            }
-            runLater(this::rejoin, REJOIN_MILLIS); // each step can be repeated
-        }
-    }
-
-    /** Copies the database, because an administrator may need the lost changes. */
-    private void keepState() throws IOException {
-        Path kept = DatedCopy.nameOf(data.database(), Instant.now());
-        materializer.copyTo(kept);
-        LOG.warn(
-                "the state that this node gives up is kept as {}; 'jpmxcfs db import' into an empty --data-dir opens it",
-                kept);
-        hasLostChanges = false;
-    }
-
-    private void invalidateState() throws IOException {
-        state.isInvalidated = true;
-        stored.marks().rejoin();
-        journal.restartAt(1);
-    }
-
-    /** Invalidates the state again if the node stopped before it had another member's snapshot. */
-    private void resumeRejoin() throws IOException {
-        if (stored.marks().isGivenUp(materializer.tree().appliedIndex())) {
-            LOG.warn(
-                    "this node has given up its state, and that of another one has not come yet: it"
-                            + " takes no changes until then, and what it serves may be outdated");
-            invalidateState();
+            exchange.statusChanged(status);
         }
     }
 }

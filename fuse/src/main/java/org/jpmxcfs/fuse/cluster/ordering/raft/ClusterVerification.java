@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cluster.ordering.raft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,7 +60,7 @@ final class ClusterVerification {
             StateCut cut = materializer.cut();
             background.execute(() -> finish(cut));
         } catch (IOException | RuntimeException e) {
-            LOG.error("the state could not be cut for a comparison: {}", e.getMessage());
+            LOG.error("cannot take a snapshot for verification: {}", e.getMessage());
         }
     }
 
@@ -91,20 +92,21 @@ final class ClusterVerification {
     }
 
     /**
-     * Whether more than half of the members agree on another state than this node's. True once for
+     * Whether more than half of the voters agree on another state than this node's. True once for
      * each comparison. Loop thread only.
      */
-    boolean isOutvoted(int memberCount) {
+    boolean isOutvoted(List<Integer> voters) {
         Result own = results.get(nodeId);
         if (own == null || own.index == outvotedIndex) {
             return false;
         }
         boolean isOutvoted =
                 Divergence.ofMajority(
-                                results.values().stream()
-                                        .filter(other -> other.index == own.index)
+                                voters.stream()
+                                        .map(results::get)
+                                        .filter(other -> other != null && other.index == own.index)
                                         .map(Result::digest),
-                                memberCount)
+                                voters.size())
                         .filter(digest -> !digest.equals(own.digest))
                         .isPresent();
         outvotedIndex = isOutvoted ? own.index : outvotedIndex;

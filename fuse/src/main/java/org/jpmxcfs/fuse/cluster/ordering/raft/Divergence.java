@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares this node's state with that of the others, by checksums over all entries and their
  * outcomes as of common entries. Nodes that have applied the same entries alike have the same one;
- * once it differs it stays so. If a majority of the members agrees and this node differs, it takes
+ * once it differs it stays so. If a majority of the voters agrees and this node differs, it takes
  * no changes and asks for the state of another node.
  *
  * <p>This finds entries that were lost, changed, or applied by other rules. It does not find
@@ -58,7 +58,7 @@ final class Divergence {
         /** Gets the state of another node, whatever it takes; {@link #onReplaced} follows. */
         void resync();
 
-        /** Whether the connected members are a majority without this node. */
+        /** Whether the voters that are online are a majority without this node. */
         boolean isMajorityElsewhere();
     }
 
@@ -66,7 +66,7 @@ final class Divergence {
     private final Remedy remedy;
     private final TreeMap<Long, Long> own = new TreeMap<>(); // checksum by index
     private final Map<Integer, Map<Long, Long>> others = new HashMap<>(); // as last published
-    private Set<Integer> members = Set.of();
+    private Set<Integer> voters = Set.of();
     private long publishedIndex;
     private int undecidedCount; // comparisons in which nodes differed and no majority was known
     private volatile boolean divergent;
@@ -90,10 +90,10 @@ final class Divergence {
         unreadable = true;
     }
 
-    /** Sets the members of the cluster, including this node, of which a majority must agree. */
-    void setMembers(Collection<Integer> ids) {
-        members = Set.copyOf(ids);
-        others.keySet().retainAll(members);
+    /** Sets the voters, of which a majority must agree. Standbys are judged, and do not judge. */
+    void setVoters(Collection<Integer> ids) {
+        voters = Set.copyOf(ids);
+        others.keySet().retainAll(voters);
     }
 
     void onApplied(long index, long checksum) {
@@ -123,7 +123,7 @@ final class Divergence {
         boolean hasForm =
                 value.length % PAIR_BYTES == 0
                         && value.length <= PUBLISHED_INTERVALS.length * PAIR_BYTES;
-        if (hasForm && members.contains(from) && from != nodeId) {
+        if (hasForm && voters.contains(from) && from != nodeId) {
             Map<Long, Long> sums = new HashMap<>();
             ByteBuffer bytes = ByteBuffer.wrap(value);
             while (bytes.hasRemaining()) {
@@ -181,7 +181,8 @@ final class Divergence {
                     others.values().stream()
                             .filter(sums -> sums.containsKey(index))
                             .map(sums -> sums.get(index));
-            right = ofMajority(Stream.concat(Stream.of(mine), theirs), members.size());
+            Stream<Long> ownVote = voters.contains(nodeId) ? Stream.of(mine) : Stream.empty();
+            right = ofMajority(Stream.concat(ownVote, theirs), voters.size());
             if (right.isEmpty()) {
                 isUndecided |=
                         others.values().stream()
@@ -200,10 +201,10 @@ final class Divergence {
         }
     }
 
-    /** The value on which more than half of the members agree; empty if there is none. */
-    static <T> Optional<T> ofMajority(Stream<T> values, int memberCount) {
+    /** The value on which more than half of the voters agree; empty if there is none. */
+    static <T> Optional<T> ofMajority(Stream<T> values, int voterCount) {
         return values.collect(groupingBy(Function.identity(), counting())).entrySet().stream()
-                .filter(value -> 2 * value.getValue() > memberCount)
+                .filter(value -> 2 * value.getValue() > voterCount)
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

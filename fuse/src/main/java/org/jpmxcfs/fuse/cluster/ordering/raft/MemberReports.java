@@ -11,16 +11,18 @@ import org.jpmxcfs.fuse.status.MemberReport;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.transport.raft.node.Presence;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The newest report of each other member. Safe to use from any thread. */
+/** The newest report of each other member, and who is online. Safe to use from any thread. */
 final class MemberReports {
     /** Reports after which the clock of a member is known. */
     static final int CLOCKS_COMPARED = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberReports.class);
 
+    private final Presence presence = new Presence();
     private final Set<Integer> clocksApart = ConcurrentHashMap.newKeySet(); // were logged
     private final Map<Integer, MemberReport> byNode = new ConcurrentHashMap<>();
     private final Map<Integer, List<Long>> aheadMillis = new ConcurrentHashMap<>(); // newest first
@@ -31,6 +33,8 @@ final class MemberReports {
             MemberReport report = StatusJson.read(value, MemberReport.class);
             String own = ProgramVersion.current();
             boolean isFirst = byNode.put(from, report) == null;
+            // An older version does not say it; its link has to suffice.
+            presence.announced(from, !Boolean.FALSE.equals(report.quorate()));
             if (isFirst && report.version() != null && !report.version().equals(own)) {
                 LOG.info("version of node {}: {}; of this node: {}", name, report.version(), own);
             }
@@ -72,7 +76,22 @@ final class MemberReports {
         return aheadMillis.getOrDefault(member, List.of()).stream().max(Long::compare).orElse(null);
     }
 
+    void linkChanged(int member, boolean isUp) {
+        presence.linkChanged(member, isUp);
+    }
+
+    boolean hasLinks() {
+        return presence.hasLinks();
+    }
+
+    /** Whether another member has a link to this one, and takes changes. */
+    boolean isOnline(int member) {
+        return presence.isOnline(member);
+    }
+
+    /** Discards what a member said before its restart. */
     void forget(int member) {
+        presence.restarted(member);
         byNode.remove(member);
         aheadMillis.remove(member);
     }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
@@ -52,8 +53,10 @@ class ClusterVerificationTest {
         "5, 7a 7b 7b 7c 7c, false", // nobody knows which is right
         "3, 7a 8b 8b, false", // this node has not finished the newest comparison
         "1, 7a, false",
+        "3, 7a 7a 7b 7b 7b, false", // nodes 4 and 5 are standbys
     })
-    void shouldGiveInToAMajorityOfTheMembersOnce(int members, String states, boolean isOutvoted) {
+    void shouldGiveInToAMajorityOfTheVotersOnce(int count, String states, boolean isOutvoted) {
+        List<Integer> voters = IntStream.range(OWN, OWN + count).boxed().toList();
         int node = OWN;
         for (String state : states.split(" ")) {
             ByteBuffer value = ByteBuffer.allocate(Long.BYTES + 32);
@@ -61,7 +64,7 @@ class ClusterVerificationTest {
             verification.received(node++, value.array());
         }
 
-        assertEquals(isOutvoted, verification.isOutvoted(members));
-        assertFalse(verification.isOutvoted(members));
+        assertEquals(isOutvoted, verification.isOutvoted(voters));
+        assertFalse(verification.isOutvoted(voters));
     }
 }

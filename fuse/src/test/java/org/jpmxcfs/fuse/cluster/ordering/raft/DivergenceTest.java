@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that tell each other of their states; a state is a chain of checksums. */
 class DivergenceTest {
@@ -72,7 +75,7 @@ class DivergenceTest {
             peers.add(new Peer(id));
             ids.add(id);
         }
-        peers.forEach(peer -> peer.divergence.setMembers(ids));
+        peers.forEach(peer -> peer.divergence.setVoters(ids));
     }
 
     private void compareAll() {
@@ -269,6 +272,30 @@ class DivergenceTest {
         // then
         assertEquals(List.of(), divergent());
         assertEquals(0, late.resyncs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "4", "1 4 5 6"})
+    void shouldLetOnlyVotersJudge(String wrong) {
+        // given three voters and three standbys
+        cluster(6);
+        peers.forEach(peer -> peer.divergence.setVoters(List.of(1, 2, 3)));
+        for (String id : wrong.split(" ")) {
+            peers.get(Integer.parseInt(id) - 1).sum++;
+        }
+
+        // when
+        peers.forEach(peer -> peer.apply(64));
+        compareAll();
+        compareAll();
+
+        // then
+        assertEquals(
+                wrong,
+                peers.stream()
+                        .filter(peer -> peer.resyncs > 0)
+                        .map(peer -> "" + peer.id)
+                        .collect(Collectors.joining(" ")));
     }
 
     @Test

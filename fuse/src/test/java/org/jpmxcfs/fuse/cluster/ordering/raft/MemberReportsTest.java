@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cluster.ordering.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -9,6 +10,26 @@ import org.jpmxcfs.transport.Logged;
 import org.junit.jupiter.api.Test;
 
 class MemberReportsTest {
+    @Test
+    void shouldCountAMemberAsOnlineOnlyWhileItIsLinkedAndTakesChanges() {
+        MemberReports reports = new MemberReports();
+        reports.linkChanged(2, true);
+        assertFalse(reports.isOnline(2), "it has said nothing yet");
+
+        reports.receive(2, "n2", "{\"quorate\": true}".getBytes(UTF_8));
+        assertTrue(reports.isOnline(2));
+        reports.linkChanged(2, false);
+        assertFalse(reports.isOnline(2));
+        reports.linkChanged(2, true);
+        reports.forget(2);
+        assertFalse(reports.isOnline(2), "it has restarted");
+
+        reports.receive(2, "n2", "{\"role\": \"follower\"}".getBytes(UTF_8));
+        assertTrue(reports.isOnline(2), "an older version does not say whether it has quorum");
+        reports.receive(2, "n2", "{\"quorate\": false}".getBytes(UTF_8));
+        assertFalse(reports.isOnline(2));
+    }
+
     @Test
     void shouldWarnOnceOfAClockThatIsBehind() {
         // given

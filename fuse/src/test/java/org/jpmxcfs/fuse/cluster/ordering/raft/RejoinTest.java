@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.util.Optional;
 import org.jpmxcfs.fuse.cluster.membership.TestMembers;
 import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.fuse.status.OrderStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,12 +52,18 @@ class RejoinTest {
         Until.holds("it says why", () -> trouble(wrong).contains("cannot store it yet"));
         assertFalse(wrong.isQuorate());
         assertFalse(wrong.member.isConnecting(), "a start need not wait");
+        Until.holds(
+                "the others know why",
+                () -> third(one).refusal().equals(Optional.of(Divergence.TROUBLE)));
+        assertFalse(third(one).online());
+        assertFalse(isShownToProxmox(one));
 
         // when
         Files.delete(obstacle);
 
         // then
         Until.holds("it takes part again", wrong::isQuorate);
+        Until.holds("it is online again", () -> third(one).online() && isShownToProxmox(one));
         assertEquals("", trouble(wrong));
         assertEquals(CHANGES - 1, wrong.files.read("f").orElseThrow()[0] & 0xff);
     }
@@ -65,6 +73,18 @@ class RejoinTest {
                 Statement statement = connection.createStatement()) {
             statement.execute("UPDATE jpmxcfs_state SET checksum = checksum + 1");
         }
+    }
+
+    private static OrderStatus.Member third(Running seeing) {
+        return seeing.member.status().members().stream()
+                .filter(member -> member.name().equals("node3"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isShownToProxmox(Running seeing) {
+        return seeing.member.membership().members().stream()
+                .anyMatch(member -> member.name().equals("node3") && member.isOnline());
     }
 
     private static String trouble(Running member) {

@@ -1,0 +1,151 @@
+package org.jpmxcfs.fuse.cluster.ordering.raft;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.transport.raft.node.ClusterSequencer;
+import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives up the journal and state of a member when they are wrong, so that it joins again and gets a
+ * snapshot from another member. The work is done on the watch thread.
+ */
+final class Rejoin {
+    private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
+    private static final long RETRY_MILLIS = 5_000;
+
+    private final MarkFile marks;
+    private final ChronicleJournal journal;
+    private final Materializer materializer;
+    private final Path database;
+    private final MemberState state;
+    private final ClusterSequencer sequencer;
+    private final WatchThread watch;
+    private final Runnable restarted;
+    private volatile String trouble = "";
+    private boolean hasLostChanges; // that the cluster lacks; watch thread only
+
+    /**
+     * Does nothing yet.
+     *
+     * @param restarted runs when the sequencer has restarted, and knows no members
+     */
+    Rejoin(
+            MarkFile marks,
+            ChronicleJournal journal,
+            Materializer materializer,
+            Path database,
+            MemberState state,
+            ClusterSequencer sequencer,
+            WatchThread watch,
+            Runnable restarted) {
+        this.marks = marks;
+        this.journal = journal;
+        this.materializer = materializer;
+        this.database = database;
+        this.state = state;
+        this.sequencer = sequencer;
+        this.watch = watch;
+        this.restarted = restarted;
+    }
+
+    /** Refuses changes until {@link #finish}, and gives the state up. */
+    void begin() {
+        sequencer.suspend(Divergence.TROUBLE);
+        watch.execute(this::attempt);
+    }
+
+    /** A snapshot has replaced the state. */
+    void finish() {
+        sequencer.suspend("");
+    }
+
+    /** Why the state cannot be given up yet; normally empty. */
+    String trouble() {
+        return trouble;
+    }
+
+    /**
+     * The cluster lacks the entries from this one on: logs their paths, and makes the next {@link
+     * #begin} keep a copy of the database.
+     */
+    void changesLost(long fromIndex) {
+        watch.execute(() -> listLostChanges(fromIndex));
+    }
+
+    private void listLostChanges(long fromIndex) {
+        hasLostChanges = true;
+        Set<String> paths = new TreeSet<>();
+        try (JournalReader lost = journal.reader(Math.max(fromIndex, journal.firstIndex()))) {
+            Tree tree = materializer.tree();
+            for (Entry entry = lost.next();
+                    entry != null && entry.index() <= materializer.tree().appliedIndex();
+                    entry = lost.next()) {
+                paths.addAll(Replayer.pathsOf(entry, tree));
+            }
+        } catch (IOException e) {
+            LOG.error("the changes that are lost cannot be listed: {}", e.getMessage());
+        }
+        paths.forEach(path -> LOG.error("lost, as the cluster lacks it: a change of {}", path));
+    }
+
+    /** Invalidates journal and state, and takes part as a node that has just joined. */
+    private void attempt() {
+        try {
+            if (hasLostChanges) {
+                keepState();
+            }
+            sequencer.halt();
+            invalidateState();
+            sequencer.restart();
+            restarted.run();
+            trouble = "";
+        } catch (IOException | RuntimeException e) {
+            String why =
+                    "this node needs the state of another one, and cannot store it yet: "
+                            + e.getMessage();
+            if (!why.equals(trouble)) {
+                LOG.error("{}; it is tried again", why);
+                trouble = why;
+            }
+            watch.executeLater(this::attempt, RETRY_MILLIS); // each step can be repeated
+        }
+    }
+
+    /** Copies the database, because an administrator may need the lost changes. */
+    private void keepState() throws IOException {
+        Path kept = DatedCopy.nameOf(database, Instant.now());
+        materializer.copyTo(kept);
+        LOG.warn(
+                "the state that this node gives up is kept as {}; 'jpmxcfs db import' into an empty --data-dir opens it",
+                kept);
+        hasLostChanges = false;
+    }
+
+    private void invalidateState() throws IOException {
+        state.invalidate();
+        marks.rejoin();
+        journal.restartAt(1);
+    }
+
+    /** Invalidates the state again if the node stopped before it had another member's snapshot. */
+    void resume() throws IOException {
+        if (marks.isGivenUp(materializer.tree().appliedIndex())) {
+            LOG.warn(
+                    "this node has given up its state, and that of another one has not come yet: it"
+                            + " takes no changes until then, and what it serves may be outdated");
+            invalidateState();
+        }
+    }
+}
