@@ -33,6 +33,7 @@ import org.jpmxcfs.fuse.cli.commands.WatchCommand;
 import org.jpmxcfs.fuse.cli.commands.WebCommand;
 import org.jpmxcfs.fuse.cli.commands.cluster.ClusterCommand;
 import org.jpmxcfs.fuse.cli.commands.node.NodeCommand;
+import org.jpmxcfs.fuse.cli.hosted.CommandHost;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.text.ErrorLines;
 import org.jpmxcfs.fuse.cli.text.LineWriter;
@@ -59,7 +60,7 @@ import picocli.CommandLine.ScopeType;
         usageHelpAutoWidth = true,
         footerHeading = "%nExamples:%n",
         footer = {"  jpmxcfs mount /mnt/pve", "  jpmxcfs status /mnt/pve"})
-public final class Main {
+public final class Main implements CommandHost.Program {
     private static final List<Class<?>> COMMANDS =
             List.of(
                     MountCommand.class,
@@ -127,6 +128,11 @@ public final class Main {
                 .setErr(new LineWriter(err))
                 .setParameterExceptionHandler(errors)
                 .setExecutionExceptionHandler(errors);
+    }
+
+    @Override
+    public CommandLine commandLineFor(PrintWriter out, PrintWriter err, String... words) {
+        return commandLine(out, err, words);
     }
 
     private static boolean isNamed(Class<?> command, String... words) {

@@ -27,6 +27,7 @@ public final class ControlClient {
      */
     public static <R extends Record> R ask(Path mountPoint, Request<R> request) throws IOException {
         Path socket = DaemonSockets.of(mountPoint);
+        byte[] line = WireFormat.encode(request); // slow at first: the daemon must not wait for it
         LocalConnection connection;
         try {
             connection = LocalConnection.to(socket, Request.ANSWER_WITHIN);
@@ -37,7 +38,7 @@ public final class ControlClient {
             return new OlderDaemon(mountPoint).ask(request);
         }
         try (connection) {
-            connection.send(WireFormat.encode(request), Request.ANSWER_WITHIN);
+            connection.send(line, Request.ANSWER_WITHIN);
             return WireFormat.decodeReply(
                     connection.receiveLine(REPLY_BYTES_MAX, request.answerWithin()), request);
         } catch (EOFException | SocketException closed) {

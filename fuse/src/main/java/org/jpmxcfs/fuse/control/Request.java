@@ -2,7 +2,9 @@ package org.jpmxcfs.fuse.control;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.status.NodeStatus;
 
 /**
@@ -26,6 +28,37 @@ public sealed interface Request<R extends Record> {
     /** Asks for the state of the node. */
     @JsonTypeName("status")
     record Status() implements Request<NodeStatus> {}
+
+    /** Asks whether the node is well. */
+    @JsonTypeName("health")
+    record CheckHealth() implements Request<Health> {
+        @Override
+        public Duration answerWithin() {
+            return Duration.ofSeconds(30); // it checks the whole configuration after a change
+        }
+    }
+
+    /**
+     * Runs a command that only reads. After a refusal the client runs it in a process of its own.
+     *
+     * @param words the arguments of {@code jpmxcfs}
+     * @param directory the working directory of the client
+     * @param columns the width of the terminal that gets the output; 0 for none
+     * @param build the content of the file {@code build-id} of the client's installation
+     */
+    @JsonTypeName("run")
+    record Run(List<String> words, String directory, int columns, boolean colours, String build)
+            implements Request<Output> {}
+
+    /**
+     * What a command has printed, in Base64 on the wire.
+     *
+     * @param pager a line of the shell that shows the output; empty to print it
+     * @param hasMount whether the daemon has a mount. It cannot ask that itself, so the client
+     *     does.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Output(int exitStatus, byte[] out, byte[] err, String pager, boolean hasMount) {}
 
     /** Writes the newest changes to the database. */
     @JsonTypeName("flush")

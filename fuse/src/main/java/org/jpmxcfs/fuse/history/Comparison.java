@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -52,6 +53,7 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
         }
 
         byte[] content(String name) {
+            WorkBudget.check();
             Attributes file = byName.get(name);
             return file == null ? null : tree.contentOnce(file.inode()).toBytes();
         }

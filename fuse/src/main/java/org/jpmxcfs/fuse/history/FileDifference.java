@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.algorithm.DiffAlgorithmListener;
 import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.patch.ChangeDelta;
 import com.github.difflib.patch.Chunk;
@@ -16,6 +17,7 @@ import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.util.WorkBudget;
 
 /**
  * A file that differs between two moments.
@@ -95,6 +97,7 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
      * many of them are one difference.
      */
     private static Patch<String> patch(List<String> old, List<String> now) {
+        WorkBudget.check();
         int shorter = Math.min(old.size(), now.size());
         int start = 0;
         while (start < shorter && old.get(start).equals(now.get(start))) {
@@ -108,11 +111,24 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
         List<String> removed = old.subList(start, old.size() - end);
         List<String> added = now.subList(start, now.size() - end);
         if (removed.size() + added.size() <= LINES_COMPARED_MAX) {
-            return DiffUtils.diff(old, now);
+            return DiffUtils.diff(old, now, new BudgetedSteps());
         }
         Patch<String> patch = new Patch<>();
         patch.addDelta(new ChangeDelta<>(new Chunk<>(start, removed), new Chunk<>(start, added)));
         return patch;
+    }
+
+    private static final class BudgetedSteps implements DiffAlgorithmListener {
+        @Override
+        public void diffStart() {}
+
+        @Override
+        public void diffStep(int value, int max) {
+            WorkBudget.check();
+        }
+
+        @Override
+        public void diffEnd() {}
     }
 
     // A last line without a line feed differs from the same line with one, and is marked.

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.mount.ops.Permissions;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
@@ -69,6 +70,7 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
     }
 
     static Optional<byte[]> content(Tree tree, String path) {
+        WorkBudget.check();
         Attributes entry = tree.find(path);
         return entry == null || entry.isDirectory()
                 ? Optional.empty()

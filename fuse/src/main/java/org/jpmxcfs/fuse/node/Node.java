@@ -5,12 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Function;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.mount.author.Processes;
-import org.jpmxcfs.fuse.mount.virtual.VirtualFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
@@ -30,23 +28,22 @@ public final class Node extends NodePart implements Mounted {
     private Optional<NodeMount> mount = Optional.empty();
     private NodeEngine engine;
 
-    private final Function<NodeView, List<VirtualFile>> answers;
+    private final NodeView.Host host;
 
-    private Node(NodeConfig config, Function<NodeView, List<VirtualFile>> answers) {
+    private Node(NodeConfig config, NodeView.Host host) {
         this.config = config;
-        this.answers = answers;
+        this.host = host;
     }
 
     /**
      * Starts a node; the mount answers when this returns.
      *
-     * @param answers hidden files of the mount with what commands print about the node
+     * @param host runs commands inside the daemon
      * @throws UserException when something is missing, in use or damaged; nothing is left behind
      *     then
      */
-    public static Node start(NodeConfig config, Function<NodeView, List<VirtualFile>> answers)
-            throws UserException {
-        Node node = new Node(config, answers);
+    public static Node start(NodeConfig config, NodeView.Host host) throws UserException {
+        Node node = new Node(config, host);
         try {
             node.start();
             return node;
@@ -87,15 +84,7 @@ public final class Node extends NodePart implements Mounted {
         engine.begin();
         started(storage.watch().start());
         engine.announce();
-        started(
-                        new NodeServices(
-                                config,
-                                startMillis,
-                                storage,
-                                engine,
-                                processes,
-                                answers,
-                                this::note))
+        started(new NodeServices(config, startMillis, storage, engine, processes, host, this::note))
                 .start(mount);
         // Work that reads the journal must not delay clients: it begins after the mount and ends
         // before it.

@@ -3,15 +3,17 @@ package org.jpmxcfs.fuse.node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.files.SequencedFiles;
+import org.jpmxcfs.fuse.data.files.SharedFiles;
+import org.jpmxcfs.fuse.health.Health;
+import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.baseline.BaselineMonitor;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
@@ -31,12 +33,13 @@ import org.jpmxcfs.fuse.mount.virtual.GuestsFile;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile;
 import org.jpmxcfs.fuse.mount.virtual.RrdFile;
 import org.jpmxcfs.fuse.mount.virtual.VersionFile;
-import org.jpmxcfs.fuse.mount.virtual.VirtualFile;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
+import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.FindingsFile;
 import org.jpmxcfs.fuse.proxmox.ObservedFiles;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.DaemonThreads;
@@ -60,7 +63,6 @@ final class NodeServices extends NodePart {
     private final NodeStorage storage;
     private final NodeEngine engine;
     private final Processes processes;
-    private final Function<NodeView, List<VirtualFile>> answers;
     private final FindingsFile findings;
     private final TrialWatch trials;
     private final Optional<BaselineMonitor> baseline;
@@ -82,7 +84,7 @@ final class NodeServices extends NodePart {
             NodeStorage storage,
             NodeEngine engine,
             Processes processes,
-            Function<NodeView, List<VirtualFile>> answers,
+            NodeView.Host host,
             Consumer<String> notices)
             throws IOException {
         this.config = config;
@@ -90,7 +92,6 @@ final class NodeServices extends NodePart {
         this.storage = storage;
         this.engine = engine;
         this.processes = processes;
-        this.answers = answers;
         findings = new FindingsFile(storage::tree);
         trials =
                 new TrialWatch(
@@ -120,12 +121,18 @@ final class NodeServices extends NodePart {
                                                 MetricsServer.url(address),
                                                 () -> serveMetrics(address),
                                                 notices));
-        addHandlers();
+        addHandlers(host);
         control = new ControlServer(DaemonSockets.of(config.place()), handlers);
     }
 
     /** The one handler of each request. */
-    private void addHandlers() {
+    private void addHandlers(NodeView.Host host) {
+        SharedFiles tree = new SequencedFiles(storage::tree, null);
+        boolean hasMount = config.mount().isPresent();
+        handlers.answer(
+                Request.Run.class,
+                host.of(new NodeView(config.place(), hasMount, config.data(), tree, handlers)));
+        handlers.answer(Request.CheckHealth.class, request -> health(tree));
         handlers.answer(Request.Status.class, request -> status());
         handlers.answer(Request.AllowLogin.class, this::allowLogin);
         handlers.carryOut(Request.Flush.class, request -> flush());
@@ -195,24 +202,27 @@ final class NodeServices extends NodePart {
     }
 
     private VirtualFiles computedFiles() {
-        List<VirtualFile> files =
-                new ArrayList<>(
-                        List.of(
-                                new VersionFile(
-                                        startMillis / 1000,
-                                        () -> engine.membership().version(),
-                                        storage::tree,
-                                        engine.entries(),
-                                        ObservedFiles.unknown()),
-                                new MembersFile(engine::membership),
-                                new GuestsFile(() -> storage.tree().guests()),
-                                new ClusterLogFile(engine::newestLogLines),
-                                new RrdFile(() -> Names.toBytes(engine.entries().samplesText())),
-                                new DebugFile(),
-                                findings,
-                                new StatusFile(this::status)));
-        files.addAll(answers.apply(new NodeView(this::status, engine.files(), findings::content)));
-        return new VirtualFiles(files);
+        return new VirtualFiles(
+                List.of(
+                        new VersionFile(
+                                startMillis / 1000,
+                                () -> engine.membership().version(),
+                                storage::tree,
+                                engine.entries(),
+                                ObservedFiles.unknown()),
+                        new MembersFile(engine::membership),
+                        new GuestsFile(() -> storage.tree().guests()),
+                        new ClusterLogFile(engine::newestLogLines),
+                        new RrdFile(() -> Names.toBytes(engine.entries().samplesText())),
+                        new DebugFile(),
+                        findings,
+                        new StatusFile(this::status)));
+    }
+
+    private Health health(SharedFiles tree) {
+        boolean isOfSystem = config.place().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
+        return HealthCheck.of(
+                status(), isOfSystem, tree, StatusJson.find(findings.content(), Findings.class));
     }
 
     private Request.WebAddress allowLogin(Request.AllowLogin request) throws RefusedException {
@@ -274,7 +284,7 @@ final class NodeServices extends NodePart {
                 storage::tree,
                 engine.files(),
                 engine::newestLogLines,
-                this::status,
+                handlers,
                 findings::content,
                 measured::changeTimes);
     }

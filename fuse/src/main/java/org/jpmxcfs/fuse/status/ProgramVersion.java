@@ -7,4 +7,9 @@ public final class ProgramVersion {
     public static String current() {
         return System.getProperty("jpmxcfs.version", "unknown");
     }
+
+    /** What tells one build from another, also of the same version; empty if unknown. */
+    public static String build() {
+        return System.getProperty("jpmxcfs.build", "");
+    }
 }

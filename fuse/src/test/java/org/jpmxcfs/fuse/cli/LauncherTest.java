@@ -17,10 +17,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.control.ControlClient;
+import org.jpmxcfs.fuse.control.ControlServer;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.it.Workplace;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,10 +51,12 @@ class LauncherTest {
     @BeforeEach
     void install() throws IOException {
         Files.createDirectories(dir.resolve("share"));
-        Files.copy(
-                Path.of("bin/jpmxcfs"),
-                dir.resolve("share/jpmxcfs"),
-                StandardCopyOption.COPY_ATTRIBUTES);
+        for (String script : List.of("jpmxcfs", "jpmxcfs-ask.pl", "jpmxcfs-train.sh")) {
+            Files.copy(
+                    Path.of("bin", script),
+                    dir.resolve("share").resolve(script),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
         Files.createFile(dir.resolve("share/jpmxcfs.jar"));
         Files.writeString(dir.resolve("share/build-id"), "one\n");
         Files.writeString(dir.resolve("share/version"), "1.0.0+x\n");
@@ -84,53 +94,96 @@ class LauncherTest {
     }
 
     @Test
-    void shouldPrintWhatTheDaemonHasReadyWithoutJava() throws Exception {
+    void shouldPassEachByteBetweenTheDaemonAndTheUserWithoutJava() throws Exception {
         // given
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root may read it");
-        java("echo started $*");
-        Path mount = Files.createDirectory(dir.resolve("mount"));
-        Files.writeString(mount.resolve(".jpmxcfs-answer-health"), "1\nWARNING: a: b\n");
-        Files.writeString(mount.resolve(".jpmxcfs-answer-cluster.json"), "0\n{\n}\n");
-
-        // then
-        assertEquals(new CommandRun(1, "WARNING: a: b\n", ""), launch("health", mount.toString()));
-        assertEquals(
-                new CommandRun(0, "{\n}\n", ""),
-                launch("cluster", "status", "--json", mount.toString()));
-    }
-
-    @Test
-    void shouldLeaveToJavaWhatTheDaemonHasNotReady() throws Exception {
-        // given
-        java("echo started");
-        Path mount = Files.createDirectory(dir.resolve("mount"));
-        Files.writeString(mount.resolve(".jpmxcfs-answer-health"), "");
-        Files.writeString(mount.resolve(".jpmxcfs-answer-check"), "0\nnothing was found\n");
-
-        // then
-        for (String command : List.of("health", "check --fix", "check --help", "status", "try")) {
-            List<String> words = new ArrayList<>(List.of(command.split(" ")));
-            words.add(mount.toString());
-            CommandRun run = launch(words.toArray(String[]::new));
-            assertEquals(new CommandRun(0, "started\n", ""), run, command);
-        }
-    }
-
-    @Test
-    void shouldNotWaitForTheAnswerOfADaemonThatIsStuck() throws Exception {
-        // given a file whose reader waits until somebody writes
-        java("echo started");
-        Path mount = Files.createDirectory(dir.resolve("mount"));
-        Path answer = mount.resolve(".jpmxcfs-answer-health");
-        assertEquals(0, new ProcessBuilder("mkfifo", answer.toString()).start().waitFor());
+        String word = "a \"b\"\n\\c";
+        String text = "grüße\0\n".repeat(10_000) + "x";
+        List<Request.Run> asked = new CopyOnWriteArrayList<>();
 
         // when
-        CommandRun run = launch("health", mount.toString());
+        CommandRun run =
+                launchBeside(
+                        request -> {
+                            asked.add(request);
+                            return output(2, text, "no", false);
+                        },
+                        "show",
+                        word);
 
         // then
+        assertEquals(new CommandRun(2, text, "no"), run);
+        List<String> words = List.of("show", word, dir.toString());
+        String here = Path.of("").toRealPath().toString();
+        assertEquals(List.of(new Request.Run(words, here, 0, false, "one")), asked);
+    }
+
+    @Test
+    void shouldStartJavaIfTheDaemonRefuses() throws Exception {
+        CommandRun run =
+                launchBeside(
+                        request -> {
+                            throw new RefusedException("too large", "");
+                        },
+                        "diff");
+
         assertEquals(new CommandRun(0, "started\n", ""), run);
-        if (System.getProperty("user.name").equals("root")) { // nobody else asks
-            Files.newOutputStream(answer).close();
+    }
+
+    @Test
+    void shouldStartJavaIfTheDaemonIsStuck() throws Exception {
+        Semaphore goOn = new Semaphore(0);
+
+        CommandRun run =
+                launchBeside(
+                        request -> {
+                            goOn.acquireUninterruptibly();
+                            return output(0, "late", "", false);
+                        },
+                        "health");
+        goOn.release();
+
+        assertEquals(new CommandRun(0, "started\n", ""), run);
+    }
+
+    @Test
+    void shouldStartJavaAndLeaveNoProcessIfOnlyTheMountIsStuck() throws Exception {
+        // given a file whose reader waits until somebody writes
+        assertEquals(0, new ProcessBuilder("mkfifo", dir + "/.jpmxcfs").start().waitFor());
+
+        // when
+        CommandRun run = launchBeside(request -> output(0, "OK", "", true), "health");
+
+        // then; and no process of the launcher is left after each test
+        assertEquals(new CommandRun(0, "started\n", ""), run);
+    }
+
+    private static Request.Output output(int status, String out, String err, boolean hasMount) {
+        return new Request.Output(
+                status,
+                out.getBytes(StandardCharsets.UTF_8),
+                err.getBytes(StandardCharsets.UTF_8),
+                "",
+                hasMount);
+    }
+
+    /** Runs a command about the test's directory, for which this handler is the daemon. */
+    private CommandRun launchBeside(
+            Handlers.Handler<Request.Run, Request.Output> daemon, String... words)
+            throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root may ask a daemon");
+        java("echo started");
+        Handlers handlers = new Handlers();
+        Request.Run probe = new Request.Run(List.of(), "", 0, false, "");
+        handlers.answer(
+                Request.Run.class,
+                request ->
+                        request.equals(probe) ? output(0, "", "", false) : daemon.handle(request));
+        try (ControlServer server = new ControlServer(DaemonSockets.of(dir), handlers)) {
+            server.start(true);
+            ControlClient.ask(dir, probe); // loads classes, for which the launcher would not wait
+            return launch(
+                    Stream.concat(Stream.of(words), Stream.of(dir.toString()))
+                            .toArray(String[]::new));
         }
     }
 
@@ -460,7 +513,7 @@ class LauncherTest {
         Files.createFile(checkout.resolve("pom.xml"));
         Files.createDirectories(checkout.resolve("fuse/src/build"));
         Path bin = Files.createDirectory(checkout.resolve("fuse/bin"));
-        for (String script : List.of("jpmxcfs", "prepare.sh")) {
+        for (String script : List.of("jpmxcfs", "jpmxcfs-train.sh", "prepare.sh")) {
             Files.copy(
                     Path.of("bin", script),
                     bin.resolve(script),

@@ -79,6 +79,7 @@ class DescriptionTest {
                     """
                     /session      | /session
                     /status       | /status
+                    /health       | /health
                     /members      | /members
                     /samples      | /samples
                     /tree         | /tree

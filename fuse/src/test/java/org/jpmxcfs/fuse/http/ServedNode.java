@@ -27,9 +27,12 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.stopped.StoppedNode;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
+import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.OpenSecrets;
 import org.jpmxcfs.fuse.http.access.Secret;
@@ -63,6 +66,11 @@ final class ServedNode implements AutoCloseable {
         node = StoppedNode.open(data, System.err::println);
         files = node.files();
         port = FreePort.next();
+        Handlers handlers = new Handlers();
+        handlers.answer(Request.Status.class, request -> status());
+        handlers.answer(
+                Request.CheckHealth.class,
+                request -> HealthCheck.of(status(), false, files, Optional.empty()));
         ApiContext served =
                 new ApiContext(
                         "node1",
@@ -70,7 +78,7 @@ final class ServedNode implements AutoCloseable {
                         this::servedTree,
                         files,
                         count -> servedTree().clusterLog().newest(count),
-                        this::status,
+                        handlers,
                         new FindingsFile(node::tree)::content,
                         () -> ChangeTimes.NONE);
         server = WebServer.start(new InetSocketAddress("127.0.0.1", port), null, served, codes);

@@ -97,21 +97,25 @@ public final class Daemon implements AutoCloseable {
 
     /** Puts the launcher beside the built application, and returns its path. */
     public static Path installLauncher() throws IOException {
-        Path launcher = launcher();
-        Path source = MODULE.resolve("bin/jpmxcfs");
-        if (Files.exists(launcher) && Files.mismatch(source, launcher) < 0) {
-            return launcher; // Linux runs no file that a process still has open for writing
+        for (String script : List.of("jpmxcfs-ask.pl", "jpmxcfs-train.sh", "jpmxcfs")) {
+            installScript(MODULE.resolve("bin").resolve(script), launcher().resolveSibling(script));
         }
-        Files.createDirectories(launcher.getParent());
+        return launcher();
+    }
+
+    private static void installScript(Path source, Path target) throws IOException {
+        if (Files.exists(target) && Files.mismatch(source, target) < 0) {
+            return; // Linux runs no file that a process still has open for writing
+        }
+        Files.createDirectories(target.getParent());
         // Others start it at the same time: it is replaced in one step.
-        Path fresh = Files.createTempFile(launcher.getParent(), "jpmxcfs", ".fresh");
+        Path fresh = Files.createTempFile(target.getParent(), "jpmxcfs", ".fresh");
         Files.copy(
                 source,
                 fresh,
                 StandardCopyOption.REPLACE_EXISTING,
                 StandardCopyOption.COPY_ATTRIBUTES);
-        Files.move(fresh, launcher, StandardCopyOption.ATOMIC_MOVE);
-        return launcher;
+        Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /**

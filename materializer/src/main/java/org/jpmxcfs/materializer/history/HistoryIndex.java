@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.util.BinarySearch;
+import org.jpmxcfs.log.util.WorkBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,6 +178,7 @@ public final class HistoryIndex {
 
     /** The part with all its changes if it is damaged, or omits some that are needed. */
     private IndexPart complete(IndexPart part, boolean isOmitted) {
+        WorkBudget.check();
         if (part.isIntact() && !isOmitted) {
             if (usedParts.add(part) && usedParts.size() > USED_PARTS_MAX) {
                 IndexPart oldest = usedParts.iterator().next();

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
             "Exit status: 0 nothing was found, 1 there are findings. Hints do not count."
         },
         footer = {"  jpmxcfs check", "  jpmxcfs check --fix"})
-public final class CheckCommand extends PrintingCommand {
+public final class CheckCommand extends PrintingCommand implements ReadingCommand {
     @Mixin private MountPointOption mountPoint;
 
     @Option(
@@ -42,6 +43,11 @@ public final class CheckCommand extends PrintingCommand {
 
     @Mixin private YesOption yes;
     @Mixin private JsonOption json;
+
+    @Override
+    public boolean onlyReads() {
+        return !isFixing;
+    }
 
     @Override
     protected void run() throws IOException {

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.commands;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "  jpmxcfs diff --from='yesterday 9:00' --stat",
             "  jpmxcfs diff qemu-server/100.conf --from='yesterday 9:00' --to=-1h"
         })
-public final class DiffCommand extends PrintingCommand {
+public final class DiffCommand extends PrintingCommand implements ReadingCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PATH",

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.ChangeOptions;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
@@ -78,7 +79,7 @@ import picocli.CommandLine.Parameters;
             "  jpmxcfs history redact storage.cfg --at=4711",
             "  jpmxcfs history --fast-export | git -C /root/mirror.git fast-import"
         })
-public final class HistoryCommand extends PrintingCommand {
+public final class HistoryCommand extends PrintingCommand implements ReadingCommand {
     /** How often to check that the output is still read, in changes. */
     private static final int FLUSH_EVERY_CHANGES = 1 << 10;
 
@@ -152,6 +153,11 @@ public final class HistoryCommand extends PrintingCommand {
     private boolean withPrivate;
 
     @Mixin private JsonOption json;
+
+    @Override
+    public boolean onlyReads() {
+        return !forGit;
+    }
 
     @Override
     protected void run() throws IOException {

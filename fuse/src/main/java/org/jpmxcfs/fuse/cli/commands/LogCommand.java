@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -39,7 +40,7 @@ import picocli.CommandLine.TypeConversionException;
             "  jpmxcfs log -f -n 20",
             "  jpmxcfs log --since='yesterday 9:00' --priority=warning"
         })
-public final class LogCommand extends PrintingCommand {
+public final class LogCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(200);
     private static final int ERROR = 3;
     private static final int WARNING = 4;
@@ -85,6 +86,11 @@ public final class LogCommand extends PrintingCommand {
 
     private final Terminal terminal = Terminal.ofOutput();
     private final TextTable table = new TextTable(6);
+
+    @Override
+    public boolean onlyReads() {
+        return !follow && pattern == null; // a regular expression cannot be stopped
+    }
 
     @Override
     protected void run() throws IOException {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jpmxcfs.fuse.cli.hosted.CommandHost;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -257,7 +258,7 @@ public final class MountCommand extends PrintingCommand {
     }
 
     private void serveNode(NodeConfig config, StopOnSignal stop) throws UserException {
-        Node node = Node.start(config, ReadyAnswers::of);
+        Node node = Node.start(config, CommandHost.besides(spec));
         if (detached) {
             // In the foreground, the log has shown them already.
             node.notices().forEach(notice -> err.println("jpmxcfs: " + notice));

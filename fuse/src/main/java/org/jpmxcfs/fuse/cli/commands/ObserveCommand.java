@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cli.hosted.CommandHost;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.ServiceOptions;
@@ -123,7 +124,7 @@ public final class ObserveCommand extends PrintingCommand {
         HeapLimit.begin();
         NodeConfig config = config();
         try (StopOnSignal stop = StopOnSignal.begin();
-                Node running = Node.start(config, view -> List.of())) {
+                Node running = Node.start(config, CommandHost.besides(spec))) {
             stop.started(running);
             String line =
                     "observing %s: node %s, history in %s"

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.cli.commands;
 
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -9,10 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "Also finds files that were deleted or renamed since."
         },
         footer = "  jpmxcfs show qemu-server/100.conf --at=-2h")
-public final class ShowCommand extends PrintingCommand {
+public final class ShowCommand extends PrintingCommand implements ReadingCommand {
     @Parameters(paramLabel = "PATH", description = TreePath.FORMS + "; / is the whole tree.")
     private String path;
 
@@ -84,7 +84,6 @@ public final class ShowCommand extends PrintingCommand {
             return;
         }
         out.flush();
-        // Not closed: standard output stays open for what comes after.
-        new FileOutputStream(FileDescriptor.out).write(bytes);
+        Terminal.rawOutput().write(bytes);
     }
 }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
                 "Show the state of a mount and its daemon; without a mount point, list all "
                         + "mounts.",
         footer = {"  jpmxcfs status", "  jpmxcfs status /mnt/pve --watch"})
-public final class StatusCommand extends PrintingCommand {
+public final class StatusCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration LOOK_AGAIN_AFTER = Duration.ofSeconds(2);
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
@@ -42,6 +43,11 @@ public final class StatusCommand extends PrintingCommand {
     private boolean isWatched;
 
     @Mixin private JsonOption json;
+
+    @Override
+    public boolean onlyReads() {
+        return !isWatched;
+    }
 
     @Override
     protected void run() throws UserException {

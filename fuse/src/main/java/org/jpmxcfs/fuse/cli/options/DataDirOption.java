@@ -6,6 +6,7 @@ import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.log.util.UserException;
@@ -35,6 +36,12 @@ public final class DataDirOption {
 
     /** A given directory, otherwise that of the default mount, otherwise the system's. */
     static DataDirectory find(Path given) throws UserException {
+        DataDirectory data = givenOrUsual(given);
+        HostedRun.current().ifPresent(run -> run.requireOwn(data));
+        return data;
+    }
+
+    private static DataDirectory givenOrUsual(Path given) throws UserException {
         Optional<LiveMount> mount = given == null ? LiveMount.defaultMount() : Optional.empty();
         if (mount.isPresent()) {
             return mount.get().data();

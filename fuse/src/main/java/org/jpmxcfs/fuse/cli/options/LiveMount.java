@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -82,7 +83,7 @@ public record LiveMount(Path point, NodeStatus status) {
      * otherwise the system's, otherwise the only one. Fails if it could be one of several.
      */
     static Optional<LiveMount> defaultMount() throws UserException {
-        Optional<Path> around = pointAbove(Path.of("").toAbsolutePath());
+        Optional<Path> around = pointAbove(HostedRun.workingDirectory());
         if (around.isEmpty()) {
             around = DataDirLock.mountPoint(DataDirectory.OF_SYSTEM);
         }
@@ -163,37 +164,67 @@ public record LiveMount(Path point, NodeStatus status) {
 
     /** The mount at a mount point, whose daemon must answer within 5 s. */
     public static LiveMount at(Path point) throws UserException {
-        FutureTask<NodeStatus> reading = new FutureTask<>(() -> statusAt(point));
-        DaemonThreads.create("status", reading).start();
         try {
-            return new LiveMount(
-                    point, reading.get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException failed) {
-            throw failure(point, failed.getCause());
-        } catch (TimeoutException late) {
-            throw silence(point, ANSWER_WITHIN, late);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new UserException(point + ": interrupted", interrupted);
+            return new LiveMount(point, statusAt(point));
+        } catch (IOException failed) {
+            throw failure(point, failed);
         }
     }
 
-    /** The file proves that the mount answers, and more users may read it than ask the socket. */
     private static NodeStatus statusAt(Path point) throws IOException {
+        Optional<HostedRun> hosted = HostedRun.current();
+        if (hosted.isPresent()) {
+            hosted.get().requireOwn(point);
+            return hosted.get().ask(new Request.Status());
+        }
+        // The socket comes first: no signal ends the wait for a mount whose daemon is stuck.
+        Optional<NodeStatus> answered = statusBySocket(point);
+        if (answered.isPresent() && !answered.get().daemon().hasMount()) {
+            return answered.get();
+        }
         try {
-            byte[] json = Files.readAllBytes(point.resolve(MountPoints.STATUS_FILE));
+            return statusByFile(point); // it proves that the mount is there, and answers
+        } catch (NoSuchFileException notMounted) {
+            if (answered.isPresent()) {
+                throw notMounted; // it was unmounted, and has not ended yet
+            }
+            return ControlClient.ask(point, new Request.Status()); // an older one without a mount
+        }
+    }
+
+    private static Optional<NodeStatus> statusBySocket(Path point) throws SocketTimeoutException {
+        try {
+            return DaemonSockets.isServed(DaemonSockets.of(point))
+                    ? Optional.of(ControlClient.ask(point, new Request.Status()))
+                    : Optional.empty();
+        } catch (SocketTimeoutException late) {
+            throw late;
+        } catch (IOException stopping) {
+            return Optional.empty(); // its mount may wait for the next daemon
+        }
+    }
+
+    private static NodeStatus statusByFile(Path point) throws IOException {
+        FutureTask<byte[]> reading =
+                new FutureTask<>(() -> Files.readAllBytes(point.resolve(MountPoints.STATUS_FILE)));
+        DaemonThreads.create("status", reading).start();
+        try {
+            byte[] json = reading.get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
             return StatusJson.find(json, NodeStatus.class)
                     .orElseThrow(
                             () ->
                                     new UserException(
                                             point
                                                     + ": what is mounted here is another version of jpmxcfs"));
-        } catch (NoSuchFileException notMounted) {
-            NodeStatus status = ControlClient.ask(point, new Request.Status());
-            if (Boolean.TRUE.equals(status.daemon().hasMount())) {
-                throw notMounted; // it was unmounted, and has not ended yet
-            }
-            return status;
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof IOException known
+                    ? known
+                    : failure(point, failed.getCause());
+        } catch (TimeoutException late) {
+            throw silence(point, ANSWER_WITHIN, late);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new UserException(point + ": interrupted", interrupted);
         }
     }
 
@@ -261,7 +292,7 @@ public record LiveMount(Path point, NodeStatus status) {
             throw new UserException(
                     "this member of the cluster has no mount: run the command on a node that has one");
         }
-        return new MountedFiles(point);
+        return HostedRun.current().map(HostedRun::files).orElseGet(() -> new MountedFiles(point));
     }
 
     private boolean isWithoutMount() {
@@ -275,6 +306,18 @@ public record LiveMount(Path point, NodeStatus status) {
         return new DataDirectory(Path.of(status.daemon().dataDir()));
     }
 
+    /** Whether this user may send requests to the daemon, and it is no older one. */
+    public boolean takesRequests() {
+        return HostedRun.current().isPresent()
+                || (status.socket() != null
+                        && DaemonSockets.isServed(DaemonSockets.of(ownPoint())));
+    }
+
+    /** The point may be a link, a bind mount or a further mount of the daemon. */
+    private Path ownPoint() {
+        return Path.of(status.daemon().mountPoint());
+    }
+
     /**
      * Sends a request to the daemon, and returns the result.
      *
@@ -286,8 +329,10 @@ public record LiveMount(Path point, NodeStatus status) {
                     point + " shows a past state", "name the mount of the running node");
         }
         try {
-            // The point may be a link, a bind mount or a further mount of the daemon.
-            return ControlClient.ask(Path.of(status.daemon().mountPoint()), request);
+            Optional<HostedRun> hosted = HostedRun.current();
+            return hosted.isPresent()
+                    ? hosted.get().ask(request)
+                    : ControlClient.ask(ownPoint(), request);
         } catch (AccessDeniedException denied) {
             throw new UserException(
                     point + ": only root may ask this of the daemon; run it as root", denied);

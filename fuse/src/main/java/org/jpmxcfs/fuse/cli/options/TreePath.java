@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cli.options;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.mount.virtual.NodeLinks;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.log.model.Names;
@@ -18,14 +19,12 @@ public record TreePath(String name, LiveMount mount) {
     public static final String FORMS =
             "File or directory: its path in the tree, such as storage.cfg, or below a mount point";
 
-    private static final Path WORKING_DIRECTORY = Path.of("").toAbsolutePath();
-
     /** Resolves an argument. An absolute path must be below a mount. */
     public static TreePath of(String text) throws UserException {
         if (text.equals("/")) {
             return new TreePath("", null); // the whole tree, since nothing is mounted there
         }
-        Path path = WORKING_DIRECTORY.resolve(text).normalize();
+        Path path = HostedRun.workingDirectory().resolve(text).normalize();
         Optional<Path> point = LiveMount.pointAbove(path);
         if (point.isPresent()) {
             LiveMount mount = LiveMount.at(point.get());

@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 
 /**
  * Shows the output of a command page by page: with the program that PAGER names, or less. Output
  * that fits the screen, or goes elsewhere than to a terminal, is printed as usual.
  */
 public final class Pager implements AutoCloseable {
+    // With FRX, less ends at once if all fits the screen, and leaves colours and text as they are.
     private static final String COMMAND =
-            "if [ -n \"$PAGER\" ]; then eval \"exec $PAGER\"; fi;"
+            "export LESS=\"${LESS-FRX}\"; if [ -n \"$PAGER\" ]; then eval \"exec $PAGER\"; fi;"
                     + " command -v less >/dev/null && exec less; exec cat";
 
     private final PrintWriter out;
@@ -27,12 +30,15 @@ public final class Pager implements AutoCloseable {
         if (!Terminal.isAt(Terminal.OUTPUT)) {
             return new Pager(out, null);
         }
+        Optional<HostedRun> hosted = HostedRun.current();
+        if (hosted.isPresent()) {
+            hosted.get().pageWith(COMMAND);
+            return new Pager(out, null);
+        }
         out.flush();
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", COMMAND);
         builder.redirectOutput(ProcessBuilder.Redirect.INHERIT);
         builder.redirectError(ProcessBuilder.Redirect.INHERIT);
-        // Ends at once if all fits the screen, and leaves colours and the text as they are.
-        builder.environment().putIfAbsent("LESS", "FRX");
         try {
             Process process = builder.start();
             return new Pager(

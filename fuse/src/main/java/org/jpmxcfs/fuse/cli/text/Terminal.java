@@ -1,10 +1,15 @@
 package org.jpmxcfs.fuse.cli.text;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
@@ -23,7 +28,16 @@ public record Terminal(boolean hasColours) {
     private static final Pattern COLOUR = Pattern.compile("\033\\[\\d+m");
 
     public static Terminal ofOutput() {
-        return of(isAt(OUTPUT), System::getenv);
+        return HostedRun.current()
+                .map(run -> new Terminal(run.hasColours()))
+                .orElseGet(() -> of(isAt(OUTPUT), System::getenv));
+    }
+
+    /** Standard output, for bytes that are no text. The caller must not close it. */
+    public static OutputStream rawOutput() {
+        return HostedRun.current()
+                .map(HostedRun::out)
+                .orElseGet(() -> new FileOutputStream(FileDescriptor.out));
     }
 
     static Terminal of(boolean isTerminal, UnaryOperator<String> environment) {
@@ -33,6 +47,10 @@ public record Terminal(boolean hasColours) {
     }
 
     public static boolean isAt(int descriptor) {
+        Optional<HostedRun> hosted = HostedRun.current();
+        if (hosted.isPresent()) {
+            return descriptor == OUTPUT && hosted.get().columns() > 0;
+        }
         try {
             Path link = Path.of("/proc/self/fd", Integer.toString(descriptor));
             String target = Files.readSymbolicLink(link).toString();
@@ -46,7 +64,12 @@ public record Terminal(boolean hasColours) {
 
     /** The width of the terminal that gets the output; without one there is no limit. */
     public static int columns() {
-        return isAt(OUTPUT) ? new UsageMessageSpec().autoWidth(true).width() : Integer.MAX_VALUE;
+        if (!isAt(OUTPUT)) {
+            return Integer.MAX_VALUE;
+        }
+        return HostedRun.current()
+                .map(HostedRun::columns)
+                .orElseGet(() -> new UsageMessageSpec().autoWidth(true).width());
     }
 
     /** The number of characters that a text takes there. */

@@ -64,6 +64,7 @@ public final class Api implements Pages, AutoCloseable {
                 Map.ofEntries(
                         Map.entry("/openapi.json", request -> description()),
                         Map.entry("/status", status::status),
+                        Map.entry("/health", status::health),
                         Map.entry("/members", status::members),
                         Map.entry("/check", request -> ApiJson.answer(context.findings().get())),
                         Map.entry("/log", status::log),
@@ -183,7 +184,7 @@ public final class Api implements Pages, AutoCloseable {
     }
 
     private ObjectNode sessionJson(WebUser caller, Authenticator.Session session) {
-        Optional<OrderStatus.Cluster> cluster = context.status().get().order().inCluster();
+        Optional<OrderStatus.Cluster> cluster = context.status().order().inCluster();
         ObjectNode json =
                 ApiJson.object()
                         .put("user", caller.name())

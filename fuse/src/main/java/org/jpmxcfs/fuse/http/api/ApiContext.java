@@ -1,8 +1,12 @@
 package org.jpmxcfs.fuse.http.api;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.http.metrics.ChangeTimes;
@@ -20,6 +24,14 @@ public record ApiContext(
         Supplier<Tree> tree,
         SequencedFiles files,
         IntFunction<List<LogLine>> log,
-        Supplier<NodeStatus> status,
+        Handlers handlers,
         Supplier<byte[]> findings,
-        Supplier<ChangeTimes> changes) {}
+        Supplier<ChangeTimes> changes) {
+    NodeStatus status() {
+        try {
+            return handlers.ask(new Request.Status());
+        } catch (IOException impossible) { // it is in memory
+            throw new UncheckedIOException(impossible);
+        }
+    }
+}

@@ -32,7 +32,7 @@ public final class PlotSamples {
 
     /** Takes a sample, which replaces the oldest one if there are enough. */
     synchronized void take() {
-        NodeStatus status = context.status().get();
+        NodeStatus status = context.status();
         ChangeTimes now = context.changes().get();
         ChangeTimes lately = now.since(before);
         before = now;

@@ -5,11 +5,13 @@ import static java.util.stream.Collectors.groupingBy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.history.LogLineJson;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -23,13 +25,17 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
     private static final int SEARCH_LENGTH_MAX = 200;
 
     WebResponse status(ApiRequest request) {
-        ObjectNode status = StatusJson.tree(context.status().get());
+        ObjectNode status = StatusJson.tree(context.status());
         StatusJson.addMillis(status);
         return ApiJson.answer(status);
     }
 
+    WebResponse health(ApiRequest request) throws IOException {
+        return ApiJson.answer(StatusJson.tree(context.handlers().ask(new Request.CheckHealth())));
+    }
+
     WebResponse members(ApiRequest request) {
-        OrderStatus order = context.status().get().order();
+        OrderStatus order = context.status().order();
         ObjectNode cluster = order.inCluster().map(StatusJson::tree).orElseGet(ApiJson::object);
         ArrayNode members = cluster.putArray("members");
         members(order, context.nodeName()).forEach(member -> members.add(StatusJson.tree(member)));

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.machine.systemd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -153,6 +154,12 @@ public final class ServiceUnit {
             FileTree.copy(application.resolve(part), fresh.resolve(part));
         }
         Files.copy(launcher, fresh.resolve("bin/jpmxcfs"), StandardCopyOption.COPY_ATTRIBUTES);
+        try (DirectoryStream<Path> scripts =
+                Files.newDirectoryStream(launcher.getParent(), "jpmxcfs-*.{pl,sh}")) {
+            for (Path script : scripts) {
+                Files.copy(script, fresh.resolve("bin").resolve(script.getFileName()));
+            }
+        }
         DurableFiles.syncAll(fresh);
         if (Libc.exchange(fresh, copy)) {
             FileTree.delete(fresh);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.health.HealthReport;
 import org.jpmxcfs.fuse.proxmox.ConfigCheck.Finding;
 import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -34,14 +35,14 @@ class CommandJsonTest {
                     "text" : "findings in the configuration: 2, see 'jpmxcfs check'"
                   } ]
                 }""",
-                HealthCommand.json(report).toPrettyString());
+                StatusJson.tree(report.verdict()).toPrettyString());
         assertEquals(
                 """
                 {
                   "level" : "OK",
                   "reasons" : [ ]
                 }""",
-                HealthCommand.json(new HealthReport()).toPrettyString());
+                StatusJson.tree(new HealthReport().verdict()).toPrettyString());
     }
 
     @Test

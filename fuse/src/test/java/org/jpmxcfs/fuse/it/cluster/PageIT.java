@@ -184,7 +184,7 @@ class PageIT {
         third.kill();
 
         // then
-        browser.awaitText(".verdict", "node3 is away");
+        browser.awaitText(".verdict", "node3 is offline");
         browser.photograph("away");
 
         // when

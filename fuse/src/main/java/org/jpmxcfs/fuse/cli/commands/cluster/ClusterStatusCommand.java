@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
             "  jpmxcfs cluster status /mnt/pve",
             "  jpmxcfs cluster status /mnt/pve --verify --json"
         })
-public final class ClusterStatusCommand extends PrintingCommand {
+public final class ClusterStatusCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration VERIFIED_WITHIN = Duration.ofSeconds(60);
     private static final String[] COLUMNS = {
         "name",
@@ -57,6 +58,11 @@ public final class ClusterStatusCommand extends PrintingCommand {
     private boolean verify;
 
     @Override
+    public boolean onlyReads() {
+        return !verify;
+    }
+
+    @Override
     protected void run() throws IOException {
         LiveMount mount = LiveMount.served(mountPoint.path());
         requireCluster(mount);
@@ -71,8 +77,7 @@ public final class ClusterStatusCommand extends PrintingCommand {
         }
     }
 
-    public static int show(LiveMount mount, boolean asJson, PrintWriter out) throws UserException {
-        requireCluster(mount);
+    private static int show(LiveMount mount, boolean asJson, PrintWriter out) {
         OrderStatus status = mount.status().order();
         if (asJson) {
             ObjectNode shown = StatusJson.tree(status.cluster());

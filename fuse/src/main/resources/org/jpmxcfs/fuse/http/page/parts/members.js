@@ -8,18 +8,18 @@ const EXPIRES_SOON_DAYS = 30;
 const LAG_MAX = 100;
 
 /** How many entries a member may be behind and still count as well. */
-export function isBehind(member) {
+function isBehind(member) {
   return member.online && member.lag > LAG_MAX;
 }
 
 /** Days until a member's certificate expires; undefined where it has none. */
-export function certificateDays(member) {
+function certificateDays(member) {
   const end = member.certificateEndTime;
   return end ? Math.floor((end - Date.now() / 1000) / DAY_SECONDS) : undefined;
 }
 
 /** Whether somebody should see to a member's certificate. */
-export function expiresSoon(member) {
+function expiresSoon(member) {
   return certificateDays(member) < EXPIRES_SOON_DAYS;
 }
 

@@ -15,22 +15,34 @@ import { listed } from '../parts/waiting.js';
 
 const LOOK_AGAIN_MILLIS = 2_000;
 const SAMPLES_AGAIN_MILLIS = 10_000;
+const HEALTH_AGAIN_MILLIS = 10_000;
 const CHANGES_SHOWN = 12;
 const QUIET_MILLIS = 250;
 const LINES_SHOWN = 12;
 
 /** Opens the overview in `place`; it follows what happens until `signal` is aborted. */
 export function openOverview(place, signal) {
-  const known = { status: undefined, members: [], samples: [], changes: undefined, lines: undefined, findings: undefined };
+  const known = { status: undefined, health: undefined, members: [], samples: [], changes: undefined, lines: undefined, findings: undefined };
   const draw = oncePerFrame(() => known.status && render(page(known), place), signal);
   const take = found => {
     Object.assign(known, found);
     draw();
   };
 
+  // The verdict costs the daemon more than the status, so it is renewed less often, and when the cluster changes.
+  let judged = { cluster: '', millis: 0 };
+  const judge = async (status, members) => {
+    const cluster = JSON.stringify([status.quorate, status.trouble, members.map(member => member.online)]);
+    if (cluster === judged.cluster && performance.now() - judged.millis < HEALTH_AGAIN_MILLIS) {
+      return known.health;
+    }
+    const health = await ask('health', {}, signal);
+    judged = { cluster, millis: performance.now() };
+    return health;
+  };
   const look = async () => {
     const [status, { members }] = await Promise.all([ask('status', {}, signal), ask('members', {}, signal)]);
-    take({ status, members });
+    take({ status, members, health: await judge(status, members) });
   };
   const sample = async () => {
     const { samples } = await ask('samples', {}, signal);
@@ -51,9 +63,9 @@ export function openOverview(place, signal) {
   read();
 }
 
-function page({ status, members, samples, changes, lines, findings }) {
+function page({ status, health, members, samples, changes, lines, findings }) {
   return html`
-    ${verdict(status, members)}
+    ${verdict(health, status, members)}
     ${trialCard(status.trial)}
     <section class="card">${memberTable(members, samples)}</section>
     ${baselineCard(status.baseline)}

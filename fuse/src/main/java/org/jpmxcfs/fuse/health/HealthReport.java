@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.cli.commands;
+package org.jpmxcfs.fuse.health;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,9 +9,9 @@ import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 
 /** The problems of a node, found in its status and on its disk. */
-final class HealthReport {
+public final class HealthReport {
     /** The levels of monitoring plugins, the worst last. */
-    enum Level {
+    public enum Level {
         OK(0),
         WARNING(1),
         UNKNOWN(3),
@@ -23,12 +23,12 @@ final class HealthReport {
             this.exitStatus = exitStatus;
         }
 
-        int exitStatus() {
+        public int exitStatus() {
             return exitStatus;
         }
     }
 
-    record Finding(Level level, String text) {}
+    public record Finding(Level level, String text) {}
 
     // The status of HA services may wait ten minutes; longer means that nothing is written.
     private static final Duration LAG_MAX = Duration.ofMinutes(15);
@@ -49,6 +49,10 @@ final class HealthReport {
 
     List<Finding> findings() {
         return findings.stream().sorted((a, b) -> b.level().compareTo(a.level())).toList();
+    }
+
+    public Health verdict() {
+        return new Health(level(), findings());
     }
 
     void addRoom(long usableBytes) {
@@ -150,7 +154,7 @@ final class HealthReport {
         }
     }
 
-    void add(Level level, String text) {
+    public void add(Level level, String text) {
         findings.add(new Finding(level, text));
     }
 }

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.cli.commands;
+package org.jpmxcfs.fuse.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jpmxcfs.fuse.backup.BackupRecord;
-import org.jpmxcfs.fuse.cli.commands.HealthReport.Finding;
-import org.jpmxcfs.fuse.cli.commands.HealthReport.Level;
+import org.jpmxcfs.fuse.health.HealthReport.Finding;
+import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,130 @@
+# Lets the daemon run a command that only reads, which spares a start of Java:
+#   perl jpmxcfs-ask.pl LAUNCHER BUILD-ID WORD...
+# If no daemon takes the command in time, the launcher runs it in Java, which also explains each failure.
+# Only modules of perl-base may be used: every Debian has it, but not JSON::PP or MIME::Base64.
+use strict;
+use Socket qw(AF_UNIX SOCK_STREAM pack_sockaddr_un);
+
+my $SOCKETS = '/run/jpmxcfs';
+my $SECONDS_MAX = 2;    # a little more than the daemon gives a command
+my $TIOCGWINSZ = 0x5413;
+
+my ($launcher, $build, @words) = @ARGV;
+my $directory = readlink('/proc/self/cwd') // '/';
+my $prober;             # the process that asks the mount
+
+# The sockets of all daemons by their mount points, named as DaemonSockets does.
+sub sockets {
+    opendir(my $entries, $SOCKETS) or return;
+    my %sockets;
+    for my $name (readdir $entries) {
+        my ($escaped) = $name =~ /^([^@].*)\.socket$/ or next;
+        $sockets{ "/$escaped" =~ tr{-}{/}r =~ s/%(..)/chr hex $1/ger } = "$SOCKETS/$name";
+    }
+    return %sockets;
+}
+
+# The mount point of the daemon that has the directory of --data-dir; none without that option.
+sub point_of_data_dir {
+    my ($data) = join("\0", '', @words) =~ /\0--data-dir[=\0]([^\0]+)/ or return;
+    open(my $note, '<', "$data/.lockfile") or die "no daemon\n";
+    chomp(my (undef, $point) = <$note>);
+    close $note;
+    return $point // die "no daemon\n";
+}
+
+# Connects to the daemon that is most likely meant. It refuses a command about another node.
+sub connect_to_daemon {
+    my %sockets = sockets();
+    my @points = point_of_data_dir();
+    if (!@points) {
+        for my $path ((map { m{^/} ? $_ : "$directory/$_" } @words), $directory, '/etc/pve') {
+            push @points, grep { index("$path/", "$_/") == 0 } sort keys %sockets;
+        }
+        push @points, sort keys %sockets;
+    }
+    for my $point (grep { $sockets{$_} } @points) {
+        socket(my $daemon, AF_UNIX, SOCK_STREAM, 0) or last;
+        return ($daemon, $point) if connect($daemon, pack_sockaddr_un($sockets{$point}));
+    }
+    die "no daemon\n";
+}
+
+# The width of the terminal that gets the output; 0 if something else does.
+sub columns {
+    ioctl(STDOUT, $TIOCGWINSZ, my $size = "\0" x 8) or return 0;
+    return (unpack('SS', $size))[1] || 80;
+}
+
+sub json_string {
+    my ($text) = @_;
+    return '"' . $text =~ s/([\x00-\x1f"\\])/sprintf '\u%04x', ord $1/ger . '"';
+}
+
+sub request {
+    my $columns = columns();
+    my $colours = $columns && !length $ENV{NO_COLOR} && ($ENV{TERM} // '') ne 'dumb';
+    return sprintf qq({"request":"run","words":[%s],"directory":%s,"columns":%d,"colours":%s,"build":%s}\n),
+        join(',', map { json_string($_) } @words), json_string($directory), $columns, $colours ? 'true' : 'false',
+        json_string($build);
+}
+
+# Base64 is uuencode with another alphabet and without a length before each line.
+sub from_base64 {
+    my ($text) = @_;
+    $text =~ tr{A-Za-z0-9+/=}{ -_}d;
+    return join '', map { unpack 'u', chr(32 + int(length($_) * 3 / 4)) . $_ } unpack '(a60)*', $text;
+}
+
+# Requires that the mount is there and answers. A child asks: only its end frees it from a mount that is stuck.
+sub require_mount {
+    my ($point) = @_;
+    $prober = fork // die "no process\n";
+    if ($prober == 0) {
+        close $_ for \*STDIN, \*STDOUT, \*STDERR;
+        exit(open(my $status, '<', "$point/.jpmxcfs") ? 0 : 1);
+    }
+    waitpid($prober, 0);
+    undef $prober;
+    $? == 0 or die "not mounted\n";
+    return;
+}
+
+# The fields of the daemon's result; dies if there is none.
+sub ask {
+    local $SIG{ALRM} = sub { die "no answer\n" };
+    local $SIG{PIPE} = 'IGNORE';
+    alarm $SECONDS_MAX;
+    my ($daemon, $point) = connect_to_daemon();
+    syswrite($daemon, request());
+    my $reply = <$daemon> // '';
+    $reply =~ /^\{"result":\{.*\}\}\n\z/ or die "refused\n";
+    my %result = (
+        $reply =~ /"(exitStatus|hasMount)":(\w+)/g,
+        $reply =~ /"(out|err)":"([^"]*)"/g,
+        $reply =~ /"(pager)":"((?:[^"\\]|\\.)*)"/
+    );
+    require_mount($point) if $result{hasMount} eq 'true';
+    alarm 0;
+    return %result;
+}
+
+my %result = eval { ask() };
+if (!%result) {
+    alarm 0;
+    kill 'KILL', $prober if $prober;
+    local $ENV{JPMXCFS_IN_JAVA} = 1;
+    exec {$launcher} $launcher, @words or die "jpmxcfs: $launcher: $!\n";
+}
+
+local $SIG{PIPE} = sub { };    # the reader may have seen enough
+binmode $_ for \*STDOUT, \*STDERR;
+print {*STDERR} from_base64($result{err});
+my $out = \*STDOUT;
+if (length $result{pager} && open(my $pager, '|-', '/bin/sh', '-c', $result{pager} =~ s/\\(.)/$1/gr)) {
+    binmode $pager;
+    $out = $pager;
+}
+print {$out} from_base64($result{out});
+close $out;
+exit $result{exitStatus};

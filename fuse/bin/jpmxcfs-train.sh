@@ -1,0 +1,89 @@
+# shellcheck shell=bash
+# For the launcher jpmxcfs, which sources this: makes the archive of loaded classes by one life of a daemon.
+# The launcher sets the variables that are not set here.
+# shellcheck disable=SC2154
+
+# Makes the archive by starting, using and stopping a daemon in a scratch directory, unless another process has done it.
+# It takes some seconds of CPU: who calls this gives it a low priority and does not wait.
+make_class_archive() {
+    local lock scratch
+    choose_class_archive
+    exec {lock}>"$archives/classes.lock"
+    flock -w 60 "$lock" || return 0
+    ! has_class_archive || return 0
+    read_archive_key
+    scratch=$(mktemp -d "${TMPDIR:-/tmp}/jpmxcfs.XXXXXX")
+    mkdir "$scratch/mount"
+    train "$scratch" || true
+    # Nothing may come back of a package that was removed meanwhile.
+    if [[ -f $app/jpmxcfs.jar ]]; then
+        rm -f "$archive.key" "$archive.failed"
+        if [[ -s $scratch/archive ]]; then
+            mv -f "$scratch/archive" "$archive"
+            printf '%s' "$archive_key" >"$archive.key"
+        else
+            printf '%s' "$archive_key" >"$archive.failed"
+        fi
+    fi
+    mountpoint -q "$scratch/mount" || rm -rf "$scratch"
+    [[ -z ${root:-} ]] || give_to_owner
+    [[ -r $archive.key || ! -f $app/jpmxcfs.jar ]] || die "no archive of classes could be made with $java_home; all works without, starts take longer"
+}
+
+# One life of a daemon in the directory $1; Java writes the archive when it ends. It must not meet the cluster that this
+# machine may be a member of: it has another corosync.conf, and no way to Corosync, whose sockets belong to a network.
+# With its low priority it may take minutes on a busy machine, and who gives up is not asked again.
+train() {
+    local pid conf=$1/etc/corosync.conf port=$((20000 + $$ % 10000)) apart=()
+    mkdir "$1/etc"
+    case $engine in
+        netty)
+            "$self" cluster create scratch --address=127.0.0.1 --port="$port" --node=scratch \
+                --data-dir="$1/data" </dev/null >/dev/null 2>&1 || return
+            ;;
+        corosync)
+            printf '%s\n' 'totem {' 'version: 2' 'cluster_name: scratch' 'config_version: 1' '}' 'nodelist {' 'node {' \
+                'name: scratch' 'nodeid: 1' 'quorum_votes: 1' 'ring0_addr: 192.0.2.1' '}' '}' >"$conf"
+            apart=(unshare --net)
+            ;;
+    esac
+    set_java_command daemon "$make_archive$1/archive" -Xlog:disable
+    env -u NOTIFY_SOCKET timeout -k 5 1200 "${apart[@]}" "${java_command[@]}" mount "$1/mount" --data-dir="$1/data" \
+        --run-dir="$1/run" --engine="$engine" --corosync-conf="$conf" --node=scratch --group=root \
+        --ipc-service="jpmxcfs-$$" --foreground </dev/null >/dev/null 2>&1 &
+    pid=$!
+    until [[ -e $1/mount/.version ]] || ! kill -0 "$pid" 2>/dev/null; do
+        sleep 0.1
+    done
+    if mountpoint -q "$1/mount"; then
+        use_once "$1/mount" >/dev/null 2>&1 || true
+        [[ $engine != netty ]] || admit_once "$1" "$((port + 1))" </dev/null >/dev/null 2>&1 || true
+        # Also while something else on this machine looks at it, or a container that began meanwhile has a copy of it.
+        umount --force --lazy "$1/mount" || true
+    fi
+    wait "$pid"
+}
+
+# Takes each of the usual ways through the file system at $1 once.
+use_once() {
+    mkdir -p "$1/nodes/scratch/qemu-server" "$1/priv/lock/scratch"
+    echo scratch >"$1/nodes/scratch/qemu-server/100.conf"
+    cat "$1"/.[a-z]* "$1/nodes/scratch/qemu-server/100.conf"
+    mv "$1/nodes/scratch/qemu-server/100.conf" "$1/scratch"
+    rmdir "$1/priv/lock/scratch"
+    ls -l "$1"
+    # The commands of people use this archive, too: the daemon runs these, and so loads their classes.
+    "$self" status "$1"
+    "$self" health "$1" --json
+    "$self" check "$1"
+    "$self" history "$1/scratch"
+    "$self" diff "$1/scratch"
+    rm "$1/scratch"
+}
+
+# Lets a second node with the port $2 join the daemon in the directory $1, which loads the classes of TLS for that.
+admit_once() {
+    local token
+    token=$("$self" cluster invite second "$1/mount")
+    "$self" cluster join "${token%%$'\n'*}" --address=127.0.0.1 --port="$2" --node=second --data-dir="$1/second"
+}

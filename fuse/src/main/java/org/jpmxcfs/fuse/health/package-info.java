@@ -1,0 +1,2 @@
+/** Judges whether a node is well, for {@code jpmxcfs health} and the web UI alike. */
+package org.jpmxcfs.fuse.health;
