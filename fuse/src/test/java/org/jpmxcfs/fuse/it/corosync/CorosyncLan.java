@@ -26,6 +26,8 @@ public final class CorosyncLan implements AutoCloseable {
          * one alone has a quorum.
          */
         UDPU_DEFAULT_TOKEN("transport: udpu", "", ""),
+        /** The same with the coefficient that {@code pvecm create} of pve-cluster 9.1.6 sets. */
+        UDPU_PROXMOX_TOKEN("transport: udpu", "", "token_coefficient: 125"),
         /** Corosync's own transport, with encryption. */
         KNET(
                 "transport: knet",

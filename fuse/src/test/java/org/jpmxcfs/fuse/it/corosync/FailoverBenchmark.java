@@ -49,6 +49,12 @@ public final class FailoverBenchmark implements Callable<Integer> {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long BEFORE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long GAP_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+    private static final Map<Integer, CorosyncLan.Transport> BY_COEFFICIENT =
+            Map.of(
+                    650,
+                    CorosyncLan.Transport.UDPU_DEFAULT_TOKEN,
+                    125,
+                    CorosyncLan.Transport.UDPU_PROXMOX_TOKEN);
     private static final byte[] CONTENT = new byte[512];
 
     @Spec private CommandSpec spec;
@@ -64,6 +70,15 @@ public final class FailoverBenchmark implements Callable<Integer> {
             defaultValue = "5",
             description = "Lost nodes for each cluster (default: ${DEFAULT-VALUE}).")
     private int rounds;
+
+    @Option(
+            names = "--token-coefficient",
+            paramLabel = "650|125",
+            split = ",",
+            description =
+                    "Of Corosync, for the clusters of pmxcfs: its own default 650, or 125 as"
+                            + " 'pvecm create' sets it (default: both).")
+    private List<Integer> coefficients = List.of(650, 125);
 
     @Option(names = "--json", description = "Print one JSON object when all is measured.")
     private boolean isJson;
@@ -111,7 +126,9 @@ public final class FailoverBenchmark implements Callable<Integer> {
         for (int size : sizes) {
             add(results, ofOwnEngine(size));
             if (PeerDaemon.isNamed()) {
-                add(results, ofPeers(size));
+                for (int coefficient : coefficientsFor(size)) {
+                    add(results, ofPeers(size, coefficient));
+                }
             }
         }
         if (isJson) {
@@ -122,7 +139,16 @@ public final class FailoverBenchmark implements Callable<Integer> {
         return 0;
     }
 
+    /** Corosync applies the coefficient to each node beyond the second. */
+    private List<Integer> coefficientsFor(int size) {
+        return size == NODES_MIN ? List.of(650) : coefficients;
+    }
+
     private void requireOptions() {
+        if (!BY_COEFFICIENT.keySet().containsAll(coefficients)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--token-coefficient: give 650 or 125");
+        }
         for (int size : sizes) {
             if (size < NODES_MIN || size > NODES_MAX) {
                 throw new ParameterException(
@@ -173,13 +199,13 @@ public final class FailoverBenchmark implements Callable<Integer> {
         }
     }
 
-    private Result ofPeers(int size) throws IOException {
-        reportStart("pmxcfs", size);
+    private Result ofPeers(int size, int coefficient) throws IOException {
+        String program = "pmxcfs/" + coefficient;
+        reportStart(program, size);
         try (MixedCluster cluster =
-                MixedCluster.of(
-                        MixedCluster.class, size, 0, CorosyncLan.Transport.UDPU_DEFAULT_TOKEN)) {
+                MixedCluster.of(MixedCluster.class, size, 0, BY_COEFFICIENT.get(coefficient))) {
             return measure(
-                    "pmxcfs",
+                    program,
                     size,
                     () -> {
                         cluster.awaitWhole();
