@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.util.Plural;
 
 /**
  * When this node was last backed up, for monitoring. The record exists where backups are made
@@ -81,7 +82,8 @@ public record BackupRecord(
         long hours = Duration.ofSeconds(seconds).toHours();
         return Optional.of(
                 goodTime == null
-                        ? "no backup of this node has succeeded for %d hours".formatted(hours)
-                        : "the last good backup of this node is %d hours old".formatted(hours));
+                        ? "no backup of this node has succeeded for " + Plural.of(hours, "hour")
+                        : "the last good backup of this node is %s old"
+                                .formatted(Plural.of(hours, "hour")));
     }
 }

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -43,9 +44,6 @@ public record Manifest(
         List<StoredFile> files,
         List<StoredDirectory> directories) {
     public static final String NAME = "manifest.json";
-
-    /** The fields that list all files and packages. */
-    public static final List<String> LONG_FIELDS = List.of("packages", "files", "directories");
 
     public static final String DATABASE = "config.db";
 
@@ -87,7 +85,12 @@ public record Manifest(
         }
     }
 
-    public record TreeFacts(long version, int files, int guests) {}
+    public record TreeFacts(long version, int files, int guests) {
+        /** For people: {@code 4 files and 1 guest}. */
+        public String inWords() {
+            return Plural.of(files, "file") + " and " + Plural.of(guests, "guest");
+        }
+    }
 
     /**
      * A file of the archive.

@@ -215,9 +215,7 @@ public record RestorePlan(
     }
 
     private String treeText() {
-        String archive =
-                "gets the tree of the archive, with %d files and %d guests"
-                        .formatted(manifest.tree().files(), manifest.tree().guests());
+        String archive = "gets the tree of the archive, with " + manifest.tree().inWords();
         return switch (tree) {
             case UNCHANGED -> "the tree stays";
             case ARCHIVE -> archive;

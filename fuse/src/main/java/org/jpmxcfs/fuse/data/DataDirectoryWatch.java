@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,7 +106,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
 
     private void report(String reason, Exception failure) {
         LOG.error(
-                "{}: deleted or replaced files cannot be written anew, and changes are refused until they can; do not stop this node before you have copied the files of its mount: {}",
+                "{}: deleted or replaced files cannot be rewritten, and changes are refused until they can; do not stop this node before you have copied the files of its mount: {}",
                 data,
                 reason);
     }
@@ -130,10 +131,12 @@ public final class DataDirectoryWatch implements AutoCloseable {
         String lost =
                 segments.isEmpty()
                         ? ""
-                        : " Lost from the journal: %d files, up to %s."
-                                .formatted(segments.size(), segments.get(segments.size() - 1));
+                        : " Lost from the journal: %s, up to %s."
+                                .formatted(
+                                        Plural.of(segments.size(), "file"),
+                                        segments.get(segments.size() - 1));
         restored =
-                "files in the data directory %s were deleted, moved or replaced while this node runs; they were written anew, and no change is lost.%s %s"
+                "files in the data directory %s were deleted, moved or replaced while this node runs; they were rewritten, and no change is lost.%s %s"
                         .formatted(data, lost, history.orElse(""))
                         .strip();
         LOG.warn(restored);

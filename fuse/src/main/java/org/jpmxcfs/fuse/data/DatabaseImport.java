@@ -8,6 +8,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.OverwrittenChange;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -56,8 +57,8 @@ public final class DatabaseImport {
             String superseded =
                     supersededCount == 0
                             ? ""
-                            : " %d changes of the journal are not in it: 'jpmxcfs history --superseded' lists them."
-                                    .formatted(supersededCount);
+                            : " It lacks %s of the journal: see 'jpmxcfs history --superseded'."
+                                    .formatted(Plural.of(supersededCount, "change"));
             return "%d changed, %d came, %d went; taken over as entries %d to %d. %s.%s"
                     .formatted(
                             difference.changedCount(),

@@ -8,7 +8,7 @@ public enum JournalVerdict {
     UNSYNCED_END(
             "only what no sync had covered at a power failure is lost; the next start cuts it"),
     /** The database holds every entry of the damaged part; a new journal begins. */
-    COVERED("the database holds all that was in it; the next start goes on from the database"),
+    COVERED("the database holds all that was in it; the next start continues from the database"),
     /** Acknowledged entries may be lost: an administrator must decide. */
     LOSS("entries may be lost, so the daemon does not start");
 

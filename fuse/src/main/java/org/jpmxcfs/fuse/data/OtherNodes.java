@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
@@ -29,8 +30,8 @@ public record OtherNodes(Tree tree, String ownName) {
                         .filter(file -> !file.isDirectory())
                         .filter(file -> tree.pathOf(file.inode()).startsWith(directory))
                         .count();
-        return "nodes/%s belongs to another node and is kept, %d files"
-                .formatted(Names.toText(node), count);
+        return "nodes/%s belongs to another node and is kept, %s"
+                .formatted(Names.toText(node), Plural.of(count, "file"));
     }
 
     /** The other name that all guests are filed under, as after the host was renamed. */

@@ -27,6 +27,7 @@ import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.JournalSummary;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.MaterializerConfig;
@@ -432,7 +433,7 @@ public final class Recovery {
             }
             if (hadFiles) {
                 notices.accept(
-                        "%s was missing, so this node begins anew. Its previous tree stays in the journal: %s'jpmxcfs replay --to=%d --into=FILE' writes it to a file."
+                        "%s was missing, so this node starts with a new tree. Its previous tree stays in the journal: %s'jpmxcfs replay --to=%d --into=FILE' writes it to a file."
                                 .formatted(
                                         data.database(),
                                         isJoining
@@ -579,7 +580,7 @@ public final class Recovery {
                 store.clearJournal();
                 String kept = putAside(data.journal(), data.base());
                 notices.accept(
-                        "The journal was damaged: %s. The database holds every entry up to %d, so nothing is lost; a new journal goes on from there. The old one is kept as %s."
+                        "The journal was damaged: %s. The database holds every entry up to %d, so nothing is lost; a new journal continues from there. The old one is kept as %s."
                                 .formatted(
                                         damage.sentence(), store.position().appliedIndex(), kept));
             }
@@ -592,10 +593,10 @@ public final class Recovery {
     private void cutUnsyncedEnd(JournalConfig config, Damage damage) throws JournalException {
         List<Path> kept = ChronicleJournal.repair(config, clock);
         LOG.info(
-                "{}: the power had failed; the journal goes on after entry {}, without {} changes that no sync had covered; the files as they were are kept as {}",
+                "{}: the power had failed; the journal continues after entry {}, without {} that no sync had covered; the files as they were are kept as {}",
                 config.directory(),
                 damage.lastGoodIndex(),
-                damage.lostIndex() - damage.lastGoodIndex(),
+                Plural.of(damage.lostIndex() - damage.lastGoodIndex(), "change"),
                 kept);
     }
 
@@ -616,10 +617,12 @@ public final class Recovery {
         boolean isGap = damage.lastGoodIndex() < store.position().appliedIndex();
         String remedy =
                 !isGap
-                        ? "go on without them by 'jpmxcfs journal repair --data-dir " + data + "'"
+                        ? "continue without them by 'jpmxcfs journal repair --data-dir "
+                                + data
+                                + "'"
                         : marks.isPresent()
                                 ? remedyOfMember()
-                                : "go on without them by "
+                                : "continue without them by "
                                         + Backups.importCommand(store.file(), store.file());
         return new JournalException(
                 JournalException.Reason.DAMAGED,
@@ -651,7 +654,7 @@ public final class Recovery {
                     "%s holds no journal, but %s continues one up to entry %d"
                             .formatted(
                                     data.journal(), store.file(), store.position().appliedIndex()),
-                    "put it back, or go on from the database alone by "
+                    "put it back, or continue from the database alone by "
                             + Backups.importCommand(store.file(), store.file()),
                     null);
         }

@@ -233,7 +233,7 @@ public final class Retention implements AutoCloseable {
     /** Makes the present state the base, which has all entries that are about to be dropped. */
     private void beginAnew(String reason) throws IOException {
         LOG.warn(
-                "{}: the history before entry {} cannot be moved on ({}); it begins anew there",
+                "{}: cannot advance base.db to entry {} ({}); the history now starts there",
                 base,
                 materializer.flushedIndex() + 1,
                 reason);

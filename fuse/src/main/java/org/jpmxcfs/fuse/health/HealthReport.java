@@ -7,6 +7,7 @@ import java.util.List;
 import org.jpmxcfs.fuse.backup.BackupRecord;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.util.Plural;
 
 /** The problems of a node, found in its status and on its disk. */
 public final class HealthReport {
@@ -105,8 +106,8 @@ public final class HealthReport {
         if (nodes % 2 == 1 && members.stream().anyMatch(OrderStatus.Member::isWitness)) {
             add(
                     Level.WARNING,
-                    "the cluster has a witness and %d nodes: it helps only with an even number, so remove it with 'jpmxcfs cluster remove'"
-                            .formatted(nodes));
+                    "the cluster has a witness and %s: it helps only with an even number, so remove it with 'jpmxcfs cluster remove'"
+                            .formatted(Plural.of(nodes, "node")));
         }
     }
 
@@ -116,8 +117,10 @@ public final class HealthReport {
                         (node, count) ->
                                 add(
                                         Level.WARNING,
-                                        "a merge has removed %s changes of %s: see 'jpmxcfs history --superseded' there"
-                                                .formatted(count, node)));
+                                        "a merge has removed %s of %s: see 'jpmxcfs history --superseded' there"
+                                                .formatted(
+                                                        Plural.of(count.longValue(), "change"),
+                                                        node)));
     }
 
     private void addMember(OrderStatus.Member member, long nowSeconds) {

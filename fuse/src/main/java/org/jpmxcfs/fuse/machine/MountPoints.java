@@ -221,7 +221,7 @@ public final class MountPoints {
         Path mount = data.startsWith(mountPoint) ? mountPoint : holding(data).orElse(null);
         if (mount != null) {
             throw new UserException(
-                    "%s: the data directory cannot lie in the mount %s; name another with --data-dir"
+                    "%s: the data directory cannot be inside the mount %s; name another with --data-dir"
                             .formatted(data, mount));
         }
     }

@@ -102,7 +102,7 @@ final class Page {
             } catch (IOException damaged) {
                 if (!damage.equals(damaged.getMessage())) {
                     damage = damaged.getMessage();
-                    LOG.warn("no certificate for the page: {}", damage);
+                    LOG.warn("no certificate for the web UI: {}", damage);
                 }
             }
         }

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
@@ -229,7 +230,10 @@ public final class ConfigCheck {
             }
         }
         if (numbers("two_node", conf).contains(1) && nodes.size() != 2) {
-            add(CorosyncConf.PATH, "two_node is set, and there are %d nodes", nodes.size());
+            add(
+                    CorosyncConf.PATH,
+                    "two_node is set, and the cluster has %s",
+                    Plural.of(nodes.size(), "node"));
         }
         for (String node : directories) {
             if (!members.remove(node)) {
@@ -322,9 +326,12 @@ public final class ConfigCheck {
         if (!unsaved.isEmpty() && !text("vzdump.cron").contains(" vzdump ")) {
             String listed = String.join(", ", unsaved.stream().limit(LISTED_MAX).toList());
             String rest = unsaved.size() > LISTED_MAX ? " and more" : "";
-            String text = "%d guests are in no backup job: %s%s";
+            String text = "no backup job covers %s: %s%s";
             findings.add(
-                    new Finding("jobs.cfg", text.formatted(unsaved.size(), listed, rest), true));
+                    new Finding(
+                            "jobs.cfg",
+                            text.formatted(Plural.of(unsaved.size(), "guest"), listed, rest),
+                            true));
         }
     }
 }

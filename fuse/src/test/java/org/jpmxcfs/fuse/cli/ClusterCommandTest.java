@@ -141,7 +141,7 @@ class ClusterCommandTest {
         // then
         assertEquals(0, run.status(), run.err());
         assertTrue(
-                run.out().contains("nodes/node2 belongs to another node and is kept, 1 files\n"),
+                run.out().contains("nodes/node2 belongs to another node and is kept, 1 file\n"),
                 run.out());
         assertFalse(NodeState.isMember(new DataDirectory(dir)));
         try (StoppedNode node = open()) {
@@ -367,7 +367,7 @@ class ClusterCommandTest {
         String token = token("node2", FreePort.next());
 
         // when / then
-        assertRefused("this is no whole token", cluster("join", "abc", "--node=node2"));
+        assertRefused("the token is incomplete", cluster("join", "abc", "--node=node2"));
         assertRefused(
                 "the token is for node node2 and this is node3: rename this host, or give"
                         + " --node=node2",

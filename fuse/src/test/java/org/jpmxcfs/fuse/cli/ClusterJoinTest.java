@@ -152,7 +152,7 @@ class ClusterJoinTest {
                 joined.out()
                         .startsWith(
                                 "puts aside nodes/node2/lxc/101.conf\n"
-                                        + "1 guests are put aside with the tree of this node\n"),
+                                        + "1 guest will be put aside with the tree of this node\n"),
                 joined.out());
         assertTrue(NodeState.isMember(new DataDirectory(home)));
         assertFalse(Files.exists(home.resolve("config.db")));
@@ -205,7 +205,7 @@ class ClusterJoinTest {
 
         // then
         assertEquals(0, joined.status(), joined.err());
-        assertTrue(joined.out().startsWith("brings guest 101 db becomes 100\n"), joined.out());
+        assertTrue(joined.out().startsWith("guest 101 db becomes 100\n"), joined.out());
         assertFalse(Files.exists(home.resolve("config.db")));
         NodeRecord.Adoption pending = NodeRecord.of(new DataDirectory(home)).adoption();
         assertEquals(Map.of(101L, 100L), pending.renumbering());
@@ -245,7 +245,7 @@ class ClusterJoinTest {
 
         // then
         assertEquals(0, joined.status(), joined.err());
-        assertTrue(joined.out().startsWith("0 guests come along"), joined.out());
+        assertTrue(joined.out().startsWith("0 guests will come along"), joined.out());
         assertFalse(NodeRecord.of(data).hasPendingGuests());
     }
 

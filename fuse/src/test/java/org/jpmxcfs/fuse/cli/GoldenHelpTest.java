@@ -5,13 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What people read of the command line is kept as text in {@code golden/}. After a wanted change
- * run with {@code -Dgolden.update=true} and review the difference.
+ * What people read of the command line is kept as text in {@code golden/}, and as the reference of
+ * commands in the manual. After a wanted change run with {@code -Dgolden.update=true} and review
+ * the difference.
  */
 class GoldenHelpTest {
+    private static final String REFERENCE_HEAD =
+            """
+            # Commands
+
+            This page is generated from `jpmxcfs COMMAND --help`. The package has the same text as man pages, such as
+            `man jpmxcfs-cluster-join`. [What scripts may rely on](compatibility.md) has the exit statuses.
+
+            """;
+
     @Test
     void shouldPrintTheKnownHelpOfEveryCommand() throws IOException {
         // given
@@ -25,6 +36,24 @@ class GoldenHelpTest {
 
         // then
         assertGolden("help.txt", text.toString());
+    }
+
+    @Test
+    void shouldListEveryCommandInTheManual() throws IOException {
+        List<String> commands = CommandNames.all();
+        StringBuilder page = new StringBuilder(REFERENCE_HEAD);
+        for (String command : commands) {
+            if (!command.contains(" ")) {
+                page.append("- [%1$s](#jpmxcfs-%1$s)\n".formatted(command));
+            }
+        }
+        for (String command : commands) {
+            String level = command.contains(" ") ? "###" : "##";
+            String help = CommandRun.of((command + " --help").split(" ")).out();
+            page.append("\n%s jpmxcfs %s\n\n```text\n%s```\n".formatted(level, command, help));
+        }
+
+        assertCurrent(Path.of("../docs/reference/commands.md"), page.toString());
     }
 
     @Test
@@ -64,10 +93,13 @@ class GoldenHelpTest {
     }
 
     private static void assertGolden(String name, String actual) throws IOException {
-        Path golden = Path.of("src/test/resources/golden", name);
+        assertCurrent(Path.of("src/test/resources/golden", name), actual);
+    }
+
+    private static void assertCurrent(Path golden, String actual) throws IOException {
         if (Boolean.getBoolean("golden.update")) {
             Files.writeString(golden, actual);
         }
-        assertEquals(Files.readString(golden), actual);
+        assertEquals(Files.readString(golden), actual, golden + ": run with -Dgolden.update=true");
     }
 }

@@ -490,7 +490,7 @@ class HistoryCommandTest {
     @Test
     void shouldRefuseWhatCanNotBeHad() {
         assertEquals(
-                "jpmxcfs: entry 99 is not in reach: states of entry 0 to 13 can be had\n",
+                "jpmxcfs: entry 99 is outside the retained history (0 to 13)\n",
                 run("show", ON_A, "--at=99").err());
         String tooOld = run("diff", ON_A, "--from=2020-01-01").err();
         assertTrue(tooOld.contains("no entry that old: give 0 in place of the time"), tooOld);

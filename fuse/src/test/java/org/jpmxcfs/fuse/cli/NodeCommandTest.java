@@ -94,7 +94,7 @@ class NodeCommandTest {
         // then
         assertEquals(0, dry.status(), dry::toString);
         assertTrue(dry.out().contains("/etc/hostname: differs"), dry::toString);
-        assertTrue(dry.out().contains("1 guests"), dry::toString);
+        assertTrue(dry.out().contains("and 1 guest\n"), dry::toString);
         assertTrue(before.contains("etc/hostname") && !before.contains("ssh_host"), before);
         assertEquals(0, done.status(), done::toString);
         assertEquals(0, again.status(), again::toString);

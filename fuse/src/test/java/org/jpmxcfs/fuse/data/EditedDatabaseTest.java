@@ -283,7 +283,7 @@ class EditedDatabaseTest {
             assertEquals(90, tree.version());
             assertEquals(2001, tree.find("").mtime());
             String notice = node.repairs.get(0);
-            assertTrue(notice.contains("1 changes of the journal are not in it"), notice);
+            assertTrue(notice.contains("It lacks 1 change of the journal"), notice);
             assertEquals(List.of("newer.cfg"), superseded(node, killed));
         }
     }

@@ -50,7 +50,7 @@ class TouchedDatabaseTest {
             assertEquals(List.of(), node.repairs);
             // when, then
             assertEquals("dir: local", node.read("storage.cfg"));
-            assertTrue(told(node).contains("had gone bad"), told(node));
+            assertTrue(told(node).contains("was corrupt"), told(node));
             node.write("later.cfg", "x");
         }
         assertWhole("later.cfg", "x");

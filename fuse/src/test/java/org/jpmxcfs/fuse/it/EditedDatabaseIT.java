@@ -171,7 +171,7 @@ class EditedDatabaseIT {
 
         // then
         assertEquals("good", get("healed.cfg"));
-        assertTrue(mended().contains("had gone bad"), mended());
+        assertTrue(mended().contains("was corrupt"), mended());
         daemon.umount();
     }
 

@@ -65,7 +65,10 @@ class MistakesIT {
                 // What was never there.
                 mistake("diff nothing", "nothing: there never was such a file", "history ."),
                 mistake("history nothing", "nothing in the journal ever", "history ."),
-                mistake("show storage.cfg --at=99999", "entry 99999 is not in reach", "can be had"),
+                mistake(
+                        "show storage.cfg --at=99999",
+                        "entry 99999 is not in reach",
+                        "is outside the retained history"),
                 mistake("journal dump --from=99999", "entry 99999 is not in the journal", "--from"),
                 // What cannot be read.
                 wrongUse("log --priority=loud", "emerg, alert", "'loud'", "log --help"),
@@ -147,9 +150,9 @@ class MistakesIT {
         CommandRun.of("umount", small + "").requireSuccess();
 
         // then
-        assertOneLine(FAILED, inside, "cannot lie in the mount " + other, "--data-dir");
-        assertOneLine(FAILED, same, "cannot lie in the mount " + other, "--data-dir");
-        assertOneLine(FAILED, inAnother, "cannot lie in the mount MOUNT", "--data-dir");
+        assertOneLine(FAILED, inside, "cannot be inside the mount " + other, "--data-dir");
+        assertOneLine(FAILED, same, "cannot be inside the mount " + other, "--data-dir");
+        assertOneLine(FAILED, inAnother, "cannot be inside the mount MOUNT", "--data-dir");
         assertOneLine(FAILED, inUse, "mounted on MOUNT", "jpmxcfs umount MOUNT", "--data-dir");
         assertOneLine(FAILED, twice, "MOUNT: jpmxcfs is mounted here already", "jpmxcfs umount");
         assertOneLine(FAILED, full, "no space left", small + "", "free some");

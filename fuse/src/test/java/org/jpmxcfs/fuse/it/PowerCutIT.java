@@ -134,7 +134,7 @@ class PowerCutIT {
         boot("always");
         Files.writeString(daemon.mount("before"), "stored");
         disk.losePower();
-        Until.holds("noticed", () -> daemon.foregroundErr().contains("cannot be written anew"));
+        Until.holds("noticed", () -> daemon.foregroundErr().contains("cannot be rewritten"));
 
         // when
         FileSystemException refusal =

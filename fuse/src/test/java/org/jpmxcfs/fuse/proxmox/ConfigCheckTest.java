@@ -49,7 +49,7 @@ class ConfigCheckTest {
                         "jobs.cfg, daily: names storage tape, which does not exist",
                         "storage.cfg: line 2, is neither a section nor a property: correct it, then try this again",
                         "nodes/berlin/qemu-server/7001.conf, line 1: names storage gone, which does not exist",
-                        "hint: jobs.cfg: 59 guests are in no backup job: 7002, 7003, 7004, 7005, 7006, 7007, 7008, 7009, 7010, 7011 and more"),
+                        "hint: jobs.cfg: no backup job covers 59 guests: 7002, 7003, 7004, 7005, 7006, 7007, 7008, 7009, 7010, 7011 and more"),
                 lines(
                         Map.of(
                                 "ha/resources.cfg",

@@ -135,7 +135,7 @@ final class SegmentWriter {
             if (!IoErrors.isFull(e) || !reserve.release()) {
                 throw e;
             }
-            LOG.warn("{}: the disk is full; changes go on for a while in a reserve", directory);
+            LOG.warn("{}: the disk is full; changes use reserved space for a while", directory);
             // All at once, before another program takes it.
             return file.allocate(filledTo, needed, DiskReserve.BYTES - RESERVE_LOSS_BYTES);
         }

@@ -256,7 +256,7 @@ public final class Timeline implements AutoCloseable {
     public void requireHeld(long index) throws UserException {
         if (index < baseIndex || index > lastIndex) {
             throw new UserException(
-                    "entry %d is not in reach: states of entry %d to %d can be had"
+                    "entry %d is outside the retained history (%d to %d)"
                             .formatted(index, baseIndex, lastIndex));
         }
     }

@@ -93,7 +93,7 @@ public final class DatabaseRepair {
                     default -> "was changed by another program";
                 };
         report(
-                "the database %s while this node runs; it was written anew, as it is served%s"
+                "the database %s while this node runs; it was rewritten, as it is served%s"
                         .formatted(
                                 what,
                                 kept.map(
@@ -111,7 +111,7 @@ public final class DatabaseRepair {
         try {
             Optional<Path> kept = exchange.run();
             report(
-                    "the database was written anew from the journal, since it had gone bad: %s%s"
+                    "the database was rebuilt from the journal, since it was corrupt: %s%s"
                             .formatted(
                                     damage.split("; ")[0], // without the remedy for the whole
                                     kept.map(file -> ". The bad one is kept as " + file)
@@ -120,7 +120,7 @@ public final class DatabaseRepair {
         } catch (StoreException e) {
             failedIndex = index;
             LOG.error(
-                    "the database has gone bad ({}) and cannot be written anew from the journal: {}",
+                    "the database is corrupt ({}) and cannot be rebuilt from the journal: {}",
                     damage,
                     e.getMessage());
             failureListener.run();

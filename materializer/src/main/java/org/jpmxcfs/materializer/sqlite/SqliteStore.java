@@ -386,7 +386,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             repairIfTouched();
             return true;
         } catch (StoreException e) {
-            LOG.debug("{}: cannot be written anew now", file, e);
+            LOG.debug("{}: cannot be rewritten now", file, e);
             return false;
         }
     }

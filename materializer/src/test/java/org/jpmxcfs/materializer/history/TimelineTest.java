@@ -113,9 +113,7 @@ class TimelineTest {
                     assertThrows(UserException.class, () -> past.at(3, ProgressListener.NONE));
 
             // then
-            assertEquals(
-                    "entry 3 is not in reach: states of entry 0 to 2 can be had",
-                    refusal.getMessage());
+            assertEquals("entry 3 is outside the retained history (0 to 2)", refusal.getMessage());
         }
     }
 

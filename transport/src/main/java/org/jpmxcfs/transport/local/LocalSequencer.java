@@ -167,7 +167,7 @@ public final class LocalSequencer implements Sequencer {
 
     private Outcome failed(Throwable cause) {
         return stopped(
-                "the journal failed: " + reason(cause) + "; restart once that is mended", cause);
+                "the journal failed: " + reason(cause) + "; restart once that is fixed", cause);
     }
 
     private Outcome stopped(String why, Throwable cause) {

@@ -246,7 +246,7 @@ public final class NettyLinks implements Links, AutoCloseable {
             return acceptsUnknown(hello.nodeId())
                     ? Optional.empty()
                     : Optional.of(
-                            "%s with id %s is no member in corosync.conf; one that was removed can only join anew"
+                            "%s with id %s is no member in corosync.conf; one that was removed can only join again"
                                     .formatted(hello.name(), id));
         }
         String knownName = known.member().name();

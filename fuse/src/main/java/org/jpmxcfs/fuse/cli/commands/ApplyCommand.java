@@ -31,6 +31,7 @@ import org.jpmxcfs.fuse.history.trial.Trial;
 import org.jpmxcfs.fuse.proxmox.ConfigCheck;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -217,7 +218,8 @@ public final class ApplyCommand extends PrintingCommand {
         int count = plan.actions().size();
         if (failed > 0) {
             throw new UserException(
-                    "%d of %d changes failed; the lines above say why".formatted(failed, count));
+                    "%d of %s failed; the lines above say why"
+                            .formatted(failed, Plural.of(count, "change")));
         }
         note("written changes: " + count);
     }

@@ -33,6 +33,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.Damage;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import picocli.CommandLine.Command;
@@ -49,8 +50,8 @@ public final class AuditCommand {
     @Command(
             name = "verify",
             description = {
-                "Compare each entry of the journal with the chain of hashes; ends with 1 at the first"
-                        + " place that does not fit.",
+                "Compare each entry of the journal with the chain of hashes; exit status"
+                        + " 1 at the first mismatch.",
                 "Other nodes remember the newest hash of this one. Whoever is root here can change"
                         + " what they have told it, so compare copies of the data directories of"
                         + " several nodes elsewhere for a proof."
@@ -121,9 +122,10 @@ public final class AuditCommand {
             if (json.isWanted()) {
                 out.println(StatusJson.tree(answer));
             } else {
-                Facts.print(answer, false, out);
+                printVerdict(answer);
                 explain(result, answer);
             }
+            out.flush(); // before the error
             return fault.map(line -> data + ": " + line);
         }
 
@@ -249,8 +251,43 @@ public final class AuditCommand {
                     noted.stream().map(Verify::indexOf).filter(index -> index < first).toList());
         }
 
+        private void printVerdict(Answer answer) {
+            if (!answer.intact) {
+                // The error at the end names only the first fault of all directories.
+                String reason = directories.size() > 1 ? ": " + answer.fault : "";
+                out.printf("%s: the verification FAILED%s%n", answer.directory, reason);
+            } else if (answer.lastIndex < answer.firstIndex) {
+                out.printf("%s: the chain has no entries yet%n", answer.directory);
+            } else {
+                out.printf(
+                        "%s: the history is intact, entries %d to %d%n",
+                        answer.directory, answer.firstIndex, answer.lastIndex);
+            }
+            if (answer.newerEntries > 0) {
+                out.printf(
+                        "Not in the chain yet: %s.%n",
+                        Plural.of(answer.newerEntries, "newer entry"));
+            }
+            if (answer.removedContents > 0) {
+                out.printf(
+                        "Redacted: the content of %s.%n",
+                        Plural.of(answer.removedContents, "entry"));
+            }
+            if (answer.replacedStateIndex != null) {
+                out.printf(
+                        "This node took over the state of another one, up to entry %d: check there that it did join again.%n",
+                        answer.replacedStateIndex);
+            }
+            answer.earlierJournals.forEach(line -> out.println(line + "."));
+            for (long index : answer.knownTooOld) {
+                out.printf(
+                        "--known: entry %d is older than the history, and was not compared.%n",
+                        index);
+            }
+        }
+
         private void explain(ChainCheck.Result result, Answer answer) {
-            if (answer.lastIndex >= answer.firstIndex) {
+            if (answer.intact && answer.lastIndex >= answer.firstIndex) {
                 ChainBeginning begun = result.beginning().orElse(null);
                 out.println(
                         begun == null
@@ -264,6 +301,12 @@ public final class AuditCommand {
                 out.println(
                         "Nothing elsewhere confirms that: root on this machine could have rewritten"
                                 + " the whole history and its chain.");
+            }
+            if (answer.knownElsewhereIndex > 0) {
+                String nodes = String.join(", ", answer.nodesThatAgree);
+                out.printf(
+                        "A hash kept elsewhere confirms the entries up to %d%s.%n",
+                        answer.knownElsewhereIndex, nodes.isEmpty() ? "" : " (" + nodes + ")");
             }
             if (answer.hash != null) {
                 out.printf(

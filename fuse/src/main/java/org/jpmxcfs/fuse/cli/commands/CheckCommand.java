@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = {
-            "Find what the configuration names and does not exist, or has twice: nodes, guests,"
-                    + " storages, users, disks, addresses; and firewall rules that Proxmox ignores.",
+            "Find dangling references and duplicates among nodes, guests, storages,"
+                    + " users, disks and addresses, and firewall rules that Proxmox ignores.",
             "Exit status: 0 nothing was found, 1 there are findings. Hints do not count."
         },
         footer = {"  jpmxcfs check", "  jpmxcfs check --fix"})
@@ -37,7 +37,7 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
     @Option(
             names = "--fix",
             description =
-                    "Remove what has no purpose without the missing nodes and guests. It first shows"
+                    "Remove references to missing nodes and guests. It first shows"
                             + " what will change, and asks.")
     private boolean isFixing;
 

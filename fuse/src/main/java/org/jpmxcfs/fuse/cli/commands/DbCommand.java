@@ -210,7 +210,7 @@ public final class DbCommand extends CommandGroup {
     @Command(
             name = "check",
             description = {
-                "Check the database and the tree in it; ends with 1 when it is damaged or missing.",
+                "Check the database and the tree in it; exit status 1 if it is damaged or missing.",
                 "Without FILE, also say what the next start does with the files that are there."
             },
             footer = {"  jpmxcfs db check", "  jpmxcfs db check /root/backup.db"})

@@ -45,6 +45,7 @@ import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -453,8 +454,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                                     progress);
         }
         err.printf(
-                "%d commits up to entry %d; continue later with --since=%d%n",
-                exported.commitCount(), exported.index(), exported.index());
+                "%s up to entry %d; continue later with --since=%d%n",
+                Plural.of(exported.commitCount(), "commit"), exported.index(), exported.index());
     }
 
     /** Finds the configuration of a guest by its id, its name, or a name that it once had. */

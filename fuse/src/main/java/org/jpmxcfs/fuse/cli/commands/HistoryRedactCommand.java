@@ -62,7 +62,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
             paramLabel = "FILE",
             description =
                     "File whose first line is the password; - asks for it, or reads standard input."
-                            + " Other users see arguments, so it is none.")
+                            + " The password is no argument, because 'ps' would show it.")
     private String textFile;
 
     @Option(names = "--dry-run", description = "Only show what would be removed.")

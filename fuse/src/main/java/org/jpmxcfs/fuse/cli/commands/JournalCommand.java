@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "journal",
-        description = "Look into the journal; works while the daemon runs.",
+        description = "Inspect the journal; works while the daemon runs.",
         footer = "  jpmxcfs journal tail -f")
 public final class JournalCommand extends CommandGroup {
     private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
@@ -140,7 +140,7 @@ public final class JournalCommand extends CommandGroup {
 
     @Command(
             name = "stat",
-            description = "Show how large the journal is and how far it reaches.",
+            description = "Show the size of the journal and the range of its entries.",
             footer = "  jpmxcfs journal stat --data-dir /tmp/pve-data")
     void stat(@Mixin NodeDirOption dataDir, @Mixin JsonOption json) throws IOException {
         try (ReadOnlyJournal journal = ReadOnlyJournal.open(dataDir.withJournal().journal())) {
@@ -168,7 +168,7 @@ public final class JournalCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            description = "Check every entry; ends with 1 when something is damaged.",
+            description = "Check every entry; exit status 1 if one is damaged.",
             footer = "  jpmxcfs journal verify && echo intact")
     void verify(@Mixin NodeDirOption dataDir, @Mixin JsonOption json) throws IOException {
         DataDirectory data = dataDir.withJournal();
@@ -198,7 +198,7 @@ public final class JournalCommand extends CommandGroup {
                 .damage()
                 .map(damage -> JournalVerdict.of(damage, covered).text())
                 .orElse(
-                        "the database covers it and the next start goes on, but the history before"
+                        "the database covers it and the next start continues, but the history before"
                                 + " that place cannot be read");
     }
 

@@ -89,7 +89,7 @@ public final class MountCommand extends PrintingCommand {
             paramLabel = "auto|corosync|netty|local",
             defaultValue = "auto",
             description =
-                    "What gives changes their order: the groups of a Corosync cluster, a cluster of"
+                    "What orders changes: the groups of a Corosync cluster, a cluster of"
                             + " 'jpmxcfs cluster', or this node alone; auto goes by the data directory"
                             + " (default: ${DEFAULT-VALUE}).")
     private Engine engine;
@@ -150,8 +150,8 @@ public final class MountCommand extends PrintingCommand {
     @Option(
             names = "--move-stray",
             description =
-                    "Keep files that lie in the bare mount point in the data directory, and mount; see"
-                            + " 'jpmxcfs stray'. Without it they refuse the mount.")
+                    "Move files found in the mount point to the data directory, and mount; see"
+                            + " 'jpmxcfs stray'. Without this option, mounting fails if the directory is not empty.")
     private boolean movesStrayFiles;
 
     @Option(names = "--no-ipc", description = "Do not serve Proxmox's tools on this machine.")
@@ -246,7 +246,7 @@ public final class MountCommand extends PrintingCommand {
         Optional<Path> outer = MountPoints.holding(MountPoints.resolved(point.getParent()));
         if (outer.isPresent()) {
             throw new UserException(
-                    "%s lies in the mount %s; name a directory outside"
+                    "%s is inside the mount %s; name a directory outside"
                             .formatted(point, outer.get()));
         }
         running.ask(new Request.MountReadOnly(point.toString(), group));

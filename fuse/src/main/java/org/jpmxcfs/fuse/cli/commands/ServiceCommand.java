@@ -50,13 +50,13 @@ public final class ServiceCommand extends CommandGroup {
                             paramLabel = "OPTIONS",
                             description =
                                     "Options of 'jpmxcfs mount' for the service, kept in"
-                                            + " /etc/default/jpmxcfs; an empty text takes them away"
+                                            + " /etc/default/jpmxcfs; an empty value removes them"
                                             + " (default: as they are).")
                     String options,
             @Option(
                             names = "--divert",
                             description =
-                                    "Let the name pmxcfs stand for this program, too, by dpkg-divert, so"
+                                    "Make the command pmxcfs run jpmxcfs, by dpkg-divert, so"
                                             + " that recovery recipes and scripts start it; 'uninstall' gives"
                                             + " it back.")
                     boolean diverts)
@@ -82,7 +82,9 @@ public final class ServiceCommand extends CommandGroup {
         }
         if (diverts) {
             new Diversion(root).make(program);
-            out().printf("%s is this program now, pmxcfs %s%n", Diversion.NAME, Diversion.ASIDE);
+            out().printf(
+                            "%s now runs jpmxcfs; the original is %s%n",
+                            Diversion.NAME, Diversion.ASIDE);
         }
         out().println(
                         isRunning
@@ -121,13 +123,13 @@ public final class ServiceCommand extends CommandGroup {
         new Diversion(root).undo();
         delete(root, ServiceUnit.NAME); // last, so that an interrupted command can be run again
         out().println("uninstalled " + ServiceUnit.NAME);
-        out().println("to go on with the history beside pmxcfs: jpmxcfs observe --install");
+        out().println("to continue the history beside pmxcfs: jpmxcfs observe --install");
     }
 
     @Command(
             name = "status",
             description = {
-                "Show whether the service is installed and runs; 0 when it runs, else 1.",
+                "Show whether the service is installed and runs; exit status 0 if it runs, else 1.",
                 "How the daemon itself is doing is shown by 'jpmxcfs status'."
             },
             footer = "  jpmxcfs service status")
@@ -154,7 +156,7 @@ public final class ServiceCommand extends CommandGroup {
         String launcher = System.getProperty(LAUNCHER);
         if (launcher == null) {
             throw new UserException(
-                    "the program's place is not known: run this by the program jpmxcfs");
+                    "cannot locate the installation; run this through the jpmxcfs launcher");
         }
         // 'java -jar' has the jar alone on its class path.
         Path application = Path.of(System.getProperty("java.class.path")).getParent();

@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.data.StrayFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,10 +80,10 @@ public final class StrayCommand extends CommandGroup {
         }
         if (left > 0) {
             throw new UserException(
-                    "%d files were left: they differ from those in the tree, or are no plain files; compare them, or take them with --overwrite"
-                            .formatted(left));
+                    "%s left out: different in the tree, or not plain files; compare them, or take them with --overwrite"
+                            .formatted(Plural.of(left, "file")));
         }
-        out().printf("all is in the tree; 'jpmxcfs stray drop %s' deletes the find%n", find.name);
+        out().printf("all is in the tree; 'jpmxcfs stray drop %s' deletes the copies%n", find.name);
     }
 
     private static String take(SharedFiles tree, Path from, Path file, boolean isOverwriting)
@@ -117,15 +118,13 @@ public final class StrayCommand extends CommandGroup {
     void drop(@Mixin FindOption find) throws IOException {
         int count = find.files().size();
         find.strayFiles().drop(find.name);
-        out().printf("%s: dropped, %d files%n", find.name, count);
+        out().printf("%s: dropped, %s%n", find.name, Plural.of(count, "file"));
     }
 
     private static final class FindOption {
         @Mixin private NodeDirOption dataDir;
 
-        @Parameters(
-                paramLabel = "TIME",
-                description = "The find, as 'jpmxcfs stray list' names it.")
+        @Parameters(paramLabel = "TIME", description = "Timestamp from 'jpmxcfs stray list'.")
         private String name;
 
         StrayFiles strayFiles() throws UserException {

@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "web",
         description = {
-            "Print a link that logs you in to the page of a node mounted with --web.",
-            "It is good once, for 5 minutes. Run it as root."
+            "Print a link that logs you in to the web UI of a node mounted with --web.",
+            "It works once, within 5 minutes. Run it as root."
         },
         subcommands = WebCommand.TokenCommand.class,
         footer = {"  jpmxcfs web", "  jpmxcfs web token add backup --read-only"})
@@ -40,7 +40,7 @@ public final class WebCommand extends PrintingCommand {
         out.println(loginLink(mountPoint.path()));
         // Not on the output: scripts take that for the link.
         err.println(
-                "open it within %s minutes; it works once, and gives root access to the page"
+                "open it within %s minutes; it works once, and gives root access to the web UI"
                         .formatted(OpenSecrets.CODE_VALID.toMinutes()));
     }
 

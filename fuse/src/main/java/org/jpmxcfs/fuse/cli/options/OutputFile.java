@@ -46,7 +46,7 @@ public final class OutputFile {
         Optional<Path> mount = MountPoints.holding(place);
         if (mount.isPresent()) {
             throw new UserException(
-                    "%s lies in the mount %s and would become part of the tree itself; name a place outside"
+                    "%s is inside the mount %s and would become part of the tree itself; name a place outside"
                             .formatted(place, mount.get()));
         }
         return place;

@@ -33,7 +33,7 @@ public final class ServiceOptions {
             arity = "0..1",
             preprocessor = Converters.AttachedValue.class,
             description =
-                    "Serve a page with members, tree and history; 'jpmxcfs web' prints the link to log"
+                    "Serve a web UI with members, tree and history; 'jpmxcfs web' prints the link to log"
                             + " in. Without =ADDRESS:PORT on 127.0.0.1:5411; anything but loopback"
                             + " uses TLS (default: off).")
     private InetSocketAddress web;
@@ -42,8 +42,8 @@ public final class ServiceOptions {
             names = "--baseline",
             paramLabel = "DIR",
             description =
-                    "Compare the tree with this directory, as 'jpmxcfs drift' does, for /metrics and the"
-                            + " page (default: off).")
+                    "Compare the tree with this directory, as 'jpmxcfs drift' does, for"
+                            + " /metrics and the web UI (default: off).")
     private Path baseline;
 
     @Option(

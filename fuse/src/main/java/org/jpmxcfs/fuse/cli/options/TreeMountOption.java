@@ -10,7 +10,7 @@ public final class TreeMountOption {
             names = "--mount",
             paramLabel = "MOUNTPOINT",
             description =
-                    "Where the tree is mounted (default: where the only daemon at work has it, or"
+                    "Where the tree is mounted (default: the mount of the running daemon, or"
                             + " /etc/pve).")
     private Path point;
 

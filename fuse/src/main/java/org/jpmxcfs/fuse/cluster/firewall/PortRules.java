@@ -106,7 +106,7 @@ public final class PortRules {
             Connection out = new Connection(Direction.OUT, here.get(), there.get(), member.port());
             for (Connection connection : List.of(in, out)) {
                 if (cluster.isBlacklisted(connection)) {
-                    return "Proxmox's firewall stops new connections from %s to %s, and HA reboots nodes without a majority: take that address out of [IPSET blacklist] in %s"
+                    return "Proxmox's firewall stops new connections from %s to %s, and HA reboots nodes without quorum: take that address out of [IPSET blacklist] in %s"
                             .formatted(member.name(), self.name(), PATH);
                 }
                 Optional<Boolean> own = host.decision(connection);
@@ -120,7 +120,7 @@ public final class PortRules {
         }
         return peers.isEmpty()
                 ? ""
-                : "Proxmox's firewall stops new connections between %s and %s, and HA reboots nodes without a majority: add %s at the top of [RULES] in %s"
+                : "Proxmox's firewall stops new connections between %s and %s, and HA reboots nodes without quorum: add %s at the top of [RULES] in %s"
                         .formatted(
                                 self.name(),
                                 String.join(", ", peers),

@@ -90,7 +90,7 @@ public record ClusterFiles(DataDirectory data) {
         requireSettled();
         if (MarkFile.open(data.mark()).isNewcomer()) {
             throw new UserException(
-                    "this node has not received the tree of the cluster yet, so there is nothing to go on with; recover on another survivor");
+                    "this node has not received the tree of the cluster yet, so there is nothing to recover from; recover on another survivor");
         }
     }
 

@@ -67,7 +67,7 @@ public record StoredMember(
 
     /** Why a member that has served alone does not start without {@code --local}. */
     public static String servedAlone(DataDirectory data) {
-        return "%s: this node has served alone with --local, so that its files may differ from the cluster's: go on with --local, or leave with 'jpmxcfs cluster leave --to-local' and let it join again"
+        return "%s: this node has served alone with --local, so that its files may differ from the cluster's: keep using --local, or leave with 'jpmxcfs cluster leave --to-local' and let it join again"
                 .formatted(data.cluster());
     }
 
@@ -110,7 +110,7 @@ public record StoredMember(
             return;
         }
         files.replace(identity, marks::copyTo, listenAddress, now -> now);
-        LOG.warn("{}: key, certificate and mark were deleted, and are written anew", directory);
+        LOG.warn("{}: key, certificate and mark were deleted, and are written again", directory);
     }
 
     /**

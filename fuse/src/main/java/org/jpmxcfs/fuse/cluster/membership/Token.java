@@ -45,7 +45,7 @@ public record Token(
                 .orElseThrow(
                         () ->
                                 new UserException(
-                                        "this is no whole token: copy the line that 'jpmxcfs cluster invite' printed, all of it"));
+                                        "the token is incomplete: copy the line that 'jpmxcfs cluster invite' printed, all of it"));
     }
 
     private boolean isWhole() {

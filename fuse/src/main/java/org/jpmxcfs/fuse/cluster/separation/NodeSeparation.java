@@ -166,7 +166,7 @@ public record NodeSeparation(
         if (members.size() == 2 && members.contains(node)) {
             obstacles.add(
                     Risk.QUORUM_LOSS,
-                    "%s would be one of two nodes, without a majority: run 'jpmxcfs cluster remove %s' there first"
+                    "%s would be one of two nodes, without quorum: run 'jpmxcfs cluster remove %s' there first"
                             .formatted(members.get(1 - members.indexOf(node)), node));
         }
     }

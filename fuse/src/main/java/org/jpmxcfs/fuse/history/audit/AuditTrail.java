@@ -19,6 +19,7 @@ import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.TreeListener;
@@ -176,9 +177,9 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             deleteKept(redaction);
             done.add(redaction, removed.get());
             LOG.info(
-                    "contents of {} were removed from the history: {} entries",
+                    "contents of {} were removed from the history: {}",
                     redaction.path(),
-                    removed.get().size());
+                    Plural.of(removed.get().size(), "entry"));
         }
         return true;
     }

@@ -234,7 +234,7 @@ public final class RedactionSearch {
     private String requireOther(String place) throws UserException {
         if (names.contains(place)) {
             throw new UserException(
-                    "%s still holds this text, or was only changed in part since then; change the file first: write it anew as a whole"
+                    "%s still holds this text, or was only changed in part since then; change the file first: rewrite it as a whole"
                             .formatted(Printable.path(place)));
         }
         if (TrialFiles.isSaved(place)) {

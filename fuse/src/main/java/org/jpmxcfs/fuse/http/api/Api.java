@@ -39,7 +39,7 @@ public final class Api implements Pages, AutoCloseable {
                     PlotSamples.INTERVAL.toNanos(),
                     this::tick,
                     (reason, failure) ->
-                            LOG.warn("cannot take a sample for the page: {}", reason, failure));
+                            LOG.warn("cannot take a sample for the web UI: {}", reason, failure));
 
     @FunctionalInterface
     private interface Endpoint {

@@ -75,7 +75,7 @@ record ApiRequest(WebRequest web, WebUser caller) {
     /** Notes in the log that this user reads a path, if that is a secret. */
     void logReading(String path) {
         if (TreePaths.isSecret(path)) {
-            LOG.info("{} reads {} on the page", caller.name(), Printable.path(path));
+            LOG.info("{} reads {} in the web UI", caller.name(), Printable.path(path));
         }
     }
 

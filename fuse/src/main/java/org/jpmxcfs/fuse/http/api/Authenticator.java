@@ -103,11 +103,11 @@ public final class Authenticator {
             attempts.failed(request.client());
             if (!attempts.isTooMany(ANYBODY)) { // the log would drop more important lines
                 attempts.failed(ANYBODY);
-                LOG.warn("page: a login from {} failed", from);
+                LOG.warn("web UI:  a login from {} failed", from);
             }
             return Optional.empty();
         }
-        LOG.info("page: root has logged in from {}", from);
+        LOG.info("web UI:  root has logged in from {}", from);
         String secret = Secret.next(random);
         Session session =
                 new Session(

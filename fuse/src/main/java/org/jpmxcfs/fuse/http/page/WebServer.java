@@ -93,7 +93,7 @@ public final class WebServer implements AutoCloseable {
                 };
         try {
             HttpServer server = HttpServer.start("web", address, LIMITS, pages, threads, tls);
-            LOG.info("page on {}", url(address, tls != null));
+            LOG.info("web UI on {}", url(address, tls != null));
             return new WebServer(server, api, threads);
         } catch (UserException taken) {
             threads.shutdownNow();

@@ -127,7 +127,7 @@ public final class KernelMount implements Mount {
         try {
             decision.join();
         } catch (CompletionException late) {
-            LOG.warn("it is unknown whether a change was made, as there is no majority");
+            LOG.warn("it is unknown whether a change was made, as there is no quorum");
         }
         return device.unanswered().isInDoubt(unique);
     }

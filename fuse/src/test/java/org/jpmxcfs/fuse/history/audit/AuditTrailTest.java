@@ -181,7 +181,7 @@ class AuditTrailTest {
                 CommandRun.of("audit", "verify", "--json", "--known", old, dataDir.toString());
         // then
         assertEquals("", text.err());
-        assertTrue(text.out().contains("known too old          0"), text.out());
+        assertTrue(text.out().contains("entry 0 is older than the history"), text.out());
         assertTrue(json.out().contains("\"knownTooOld\":[0]"), json.out());
     }
 
@@ -285,7 +285,7 @@ class AuditTrailTest {
         Files.delete(dataDir.resolve("journal/.audit/begun"));
         String unknown = CommandRun.of("audit", "verify", dataDir.toString()).out();
         // then
-        assertTrue(out.contains("last index             " + last + "\n"), out);
+        assertTrue(out.contains(" to " + last + "\n"), out);
         assertTrue(out.contains("Entries after " + older + " are as they were written"), out);
         assertFalse(unknown.contains("as they were written"), unknown);
     }
@@ -462,7 +462,7 @@ class AuditTrailTest {
         }
         CommandRun intact = CommandRun.of("audit", "verify", own.toString());
         assertEquals("", intact.err());
-        assertTrue(intact.out().contains("nodes that agree       b\n"), intact.out());
+        assertTrue(intact.out().contains(" (b).\n"), intact.out());
 
         // when the history is written anew, with a new chain
         try (Stream<Path> files = Files.list(own.resolve("journal/.audit"))) {

@@ -86,7 +86,7 @@ class RedactionSearchTest {
         append(write(FILE, 2, "......\n"));
         // then the file still depends on that write
         message = assertThrows(UserException.class, () -> search(index)).getMessage();
-        assertTrue(message.contains("write it anew as a whole"), message);
+        assertTrue(message.contains("rewrite it as a whole"), message);
         // and when it is written as a whole
         millis += 60_000;
         append(new Mutation.Truncate(Location.of(FILE), 0));

@@ -358,7 +358,8 @@ final class ReplicaLoop {
         if (usable) {
             appliedIndex = mark.index();
             LOG.info(
-                    "was far behind: goes on from the leader's state as of entry {}", mark.index());
+                    "was far behind: continues from the leader's state as of entry {}",
+                    mark.index());
             step(new Input.SnapshotInstalled(mark, true));
         } else {
             stepLater(new Input.SnapshotInstalled(mark, false), INSTALL_RETRY_MILLIS);

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.Guest;
 import org.jpmxcfs.transport.netty.EnrolmentClient;
@@ -214,10 +215,10 @@ final class ClusterJoinCommand extends PrintingCommand {
     }
 
     private void confirmGuests(List<FormerGuest> guests) throws UserException {
-        guests.forEach(guest -> out.println("brings guest " + guest.label()));
+        guests.forEach(guest -> out.println("guest " + guest.label()));
         out.printf(
-                "%d guests come along, with what they need; the whole tree is kept in a copy (--replace brings none)%n",
-                guests.size());
+                "%s will come along, with all settings needed; the whole tree is kept in a copy (--replace brings none)%n",
+                Plural.of(guests.size(), "guest"));
         out.flush();
         yes.ask("Continue?");
     }
@@ -226,7 +227,9 @@ final class ClusterJoinCommand extends PrintingCommand {
         try (StoppedNode stopped = StoppedNode.open(data, err::println)) {
             List<Guest> guests = stopped.tree().guests().list();
             guests.forEach(guest -> out.println("puts aside " + path(guest)));
-            out.printf("%d guests are put aside with the tree of this node%n", guests.size());
+            out.printf(
+                    "%s will be put aside with the tree of this node%n",
+                    Plural.of(guests.size(), "guest"));
         } catch (IOException unreadable) {
             out.println(
                     "the guests that would be put aside cannot be listed: "

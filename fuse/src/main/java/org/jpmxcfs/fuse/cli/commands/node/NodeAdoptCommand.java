@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "adopt",
         description = {
-            "Bring the guests of this node into its cluster that it had before it joined, for"
+            "Import the guests that this node had before it joined its cluster, for"
                     + " example by 'pvecm add'. It first shows what will change, and asks.",
             "They are found in the history, or in the dump that 'pvecm add' makes. Storages, pools,"
                     + " backup jobs and firewall rules that they need come along; nothing else of the"

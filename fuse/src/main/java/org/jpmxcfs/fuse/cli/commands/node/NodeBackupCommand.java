@@ -273,7 +273,7 @@ final class NodeBackupCommand extends PrintingCommand {
                                 .redirectInput(archive.toFile()));
         if (status != 0) {
             throw new UserException(
-                    "--exec: the command ended with status %d, so the archive may not have arrived; correct the command"
+                    "--exec: the command exited with status %d, so the archive may not have arrived; correct the command"
                             .formatted(status));
         }
     }
@@ -282,16 +282,22 @@ final class NodeBackupCommand extends PrintingCommand {
         // The archive itself may be on standard output.
         PrintWriter messages = isStandardOutput() ? err : out;
         long bytes = Files.size(archive);
-        ObjectNode object = manifest.toJson();
-        object.put("archive", directory != null || isKept() ? archive.toString() : null)
-                .put("archiveBytes", bytes);
-        leftOut.forEach(object.putArray("leftOut")::add);
-        if (!json.isWanted()) {
-            object.remove(Manifest.LONG_FIELDS);
+        String kept = directory != null || isKept() ? archive.toString() : null;
+        if (json.isWanted()) {
+            ObjectNode object = manifest.toJson().put("archive", kept).put("archiveBytes", bytes);
+            leftOut.forEach(object.putArray("leftOut")::add);
+            Facts.print(object, true, messages);
+            return;
         }
-        Facts.print(object, json.isWanted(), messages);
+        messages.printf(
+                "%s is backed up%s: %s, %s; the archive was read back and is intact%n",
+                manifest.node(),
+                kept == null ? "" : " to " + kept,
+                manifest.tree().inWords(),
+                Facts.size(bytes));
+        leftOut.forEach(line -> messages.println("left out: " + line));
         boolean isRegular = directory != null || command != null; // its output is rarely read
-        if (!isRegular && !json.isWanted() && !(withHistory && withMachine)) {
+        if (!isRegular && !(withHistory && withMachine)) {
             messages.println(
                     "--with-history adds the history of the tree, --with-machine users, cron jobs and"
                             + " other settings of the machine");

@@ -64,7 +64,7 @@ public final class NodeCommand extends CommandGroup {
                 paramLabel = "RISK",
                 split = ",",
                 description =
-                        "Go on although the plan names this obstacle: shared-storage, ha-guests,"
+                        "Continue although the plan names this obstacle: shared-storage, ha-guests,"
                                 + " qdevice, quorum-loss.")
         private Set<Risk> risks = Set.of();
     }
@@ -93,7 +93,12 @@ public final class NodeCommand extends CommandGroup {
         }
         otherPackages(manifest, system.path()).forEach(object.putArray("otherPackages")::add);
         if (!json.isWanted()) {
-            object.remove(Manifest.LONG_FIELDS);
+            out().printf(
+                            "the archive is intact: %s, with %s%n",
+                            ArchiveText.origin(manifest), manifest.tree().inWords());
+            object.retain("program", "otherNodes", "address", "comparedFiles", "otherPackages");
+            object.properties()
+                    .removeIf(field -> !field.getValue().isTextual() && field.getValue().isEmpty());
         }
         Facts.print(object, json.isWanted(), out());
     }
@@ -117,7 +122,7 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "separate",
             description = {
-                "Take this node out of its cluster, with its guests, which go on running. It first shows"
+                "Take this node out of its cluster, with its guests, which keep running. It first shows"
                         + " what will change, and asks.",
                 "What belongs to other nodes is removed here and kept in a copy. An interrupted"
                         + " separation can be run again.",

@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
                     + " change, and asks.",
             "A single node gets its tree back. A member of a cluster takes its place and gets the"
                     + " tree from the others; it waits for them, however long they are silent.",
-            "Replaced files are kept. An interrupted restoration can be run again."
+            "Replaced files are kept. An interrupted restore can be run again."
         },
         footer = {
             "  jpmxcfs node restore /mnt/nas/node1.cms --dry-run",
@@ -162,11 +162,17 @@ final class NodeRestoreCommand extends PrintingCommand {
 
     private void show(RestorePlan plan, DataDirectory data) {
         Manifest manifest = plan.manifest();
-        Facts.print(
-                new Answer(
-                        manifest.node(), manifest.time(), plan.lines(data.path()), plan.warnings()),
-                options.json.isWanted(),
-                out);
+        List<String> changes = plan.lines(data.path());
+        if (options.json.isWanted()) {
+            Facts.print(
+                    new Answer(manifest.node(), manifest.time(), changes, plan.warnings()),
+                    true,
+                    out);
+        } else {
+            out.printf("this machine becomes %s:%n", ArchiveText.origin(manifest));
+            changes.forEach(line -> out.println("  " + line));
+            plan.warnings().forEach(line -> out.println("warning: " + line));
+        }
         out.flush();
     }
 

@@ -203,7 +203,7 @@ final class ConfigReload extends ConfigFollower {
                                     .formatted(copy.file(), comparison.treeVersion()));
                     return false;
                 }
-                LOG.warn("corosync.conf is not read anew yet: {}", e.getMessage());
+                LOG.warn("corosync.conf is not reloaded yet: {}", e.getMessage());
                 return true;
             }
         }

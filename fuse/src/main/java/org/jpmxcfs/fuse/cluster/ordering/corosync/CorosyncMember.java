@@ -187,7 +187,7 @@ public final class CorosyncMember extends ClusterOrdering {
     /** Lets the cluster compare this node's tree, as after any start. */
     @Override
     public void stateRestored() {
-        engine.files.rejoin("its files were deleted and written anew");
+        engine.files.rejoin("its files were deleted and written again");
     }
 
     @Override

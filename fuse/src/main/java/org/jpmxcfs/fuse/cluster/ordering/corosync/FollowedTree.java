@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.transport.corosync.sync.CommonAncestors;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
@@ -266,10 +267,10 @@ final class FollowedTree {
 
     private static void warnOfOverwritten(int leader, List<String> overwritten) {
         LOG.warn(
-                "the state of node {} supersedes {} changes of this node's tree; they can be brought"
+                "the state of node {} supersedes {} of this node's tree; they can be brought"
                         + " back, see 'jpmxcfs history --superseded'",
                 leader,
-                overwritten.size());
+                Plural.of(overwritten.size(), "change"));
         overwritten.stream().limit(NAMED_MAX).forEach(name -> LOG.warn("superseded: {}", name));
         if (overwritten.size() > NAMED_MAX) {
             LOG.warn("superseded: and {} more", overwritten.size() - NAMED_MAX);

@@ -215,7 +215,7 @@ final class Divergence {
         if (undecidedCount == UNDECIDED_MAX) {
             LOG.error(
                     "the states of the nodes differ, and no majority agrees on one: compare them with"
-                            + " 'jpmxcfs cluster status --verify', and let the wrong one join anew");
+                            + " 'jpmxcfs cluster status --verify', and let the wrong one join again");
         }
     }
 
