@@ -15,14 +15,14 @@ enum Likeness {
     CLUSTER("|\\d+(,\\d{3})*");
 
     private static final String VOLATILE =
-            "\\d+\\.\\d+\\.\\d+[+~-][\\w.]+"
+            "(?=[\\w-]*[A-Z])[\\w-]{22,}"
+                    + "|\\d+\\.\\d+\\.\\d+[+~-][\\w.]+"
                     + "|\\b(\\d{4}-)?\\d\\d-\\d\\d(T[\\d:.]+(Z|[+-][\\d:]+)?)?"
                     + "|\\b\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?\\b"
                     + "|\\b(\\d[\\d,.]* ?([nµm]?s|min|h|d|B|bytes?|[kKMGT]i?B|%)(?!\\w) ?)+"
                     + "|\\b(pid|process|process id) \\d+"
                     + "|\\b[0-9a-f]{8}-[0-9a-f-]{27}"
-                    + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b"
-                    + "|(?=[\\w-]*[A-Z])[\\w-]{22,}";
+                    + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b";
 
     private final Pattern ignored;
 

@@ -32,7 +32,7 @@ class ManualIT {
     private static final Pattern LOOKING =
             Pattern.compile(
                     "(cat|ls|jpmxcfs (status|health|history|diff|show|blame|query|log|cluster"
-                            + " status))\\b(?! redact)[^>;&]*");
+                            + " status|audit verify))\\b(?! redact)[^>;&]*");
 
     private static final Pattern INVITATION = Pattern.compile("(?m)^\\S{60,}$");
 
