@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jpmxcfs.fuse.backup.BackupRecord;
+import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.util.Plural;
@@ -99,7 +100,9 @@ public final class HealthReport {
             long seconds = status.database().lagMillis() / 1_000;
             add(Level.WARNING, "the database lags by %d s".formatted(seconds));
         }
-        status.order().inCluster().ifPresent(this::addOverwritten);
+        if (status.order().cluster() instanceof CorosyncStatus corosync) {
+            addOverwritten(corosync);
+        }
         List<OrderStatus.Member> members = status.order().members();
         members.forEach(member -> addMember(member, nowSeconds));
         long nodes = members.stream().filter(member -> member.kind() == null).count();
@@ -111,8 +114,8 @@ public final class HealthReport {
         }
     }
 
-    private void addOverwritten(OrderStatus.Cluster cluster) {
-        cluster.overwritten()
+    private void addOverwritten(CorosyncStatus cluster) {
+        cluster.overwrittenChanges()
                 .forEach(
                         (node, count) ->
                                 add(

@@ -66,6 +66,6 @@ public final class PastNode {
                 null,
                 null,
                 null,
-                OrderStatus.alone("past"));
+                OrderStatus.alone(OrderStatus.Mode.PAST));
     }
 }

@@ -1,92 +1,84 @@
 package org.jpmxcfs.fuse.status;
 
-import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The engine that orders a node's changes, and its state.
  *
- * @param mode {@code local}, {@code cluster} or {@code corosync}; {@code past} for a past state
  * @param cluster the cluster as this node sees it; null for a single node
  * @param members the members of that cluster; empty for a single node
  */
 public record OrderStatus(
-        String mode,
+        Mode mode,
         Cluster cluster,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Member> members) {
-    /** The mode of a node that follows a running pmxcfs. */
-    public static final String OBSERVER = "observer";
-
-    /** Detail of a cluster: the members that left it during the newest comparison. */
-    public static final String LEFT = "leftDuringVerification";
-
-    /** Detail of a cluster: how many changes of each node a merge has removed in the last day. */
-    public static final String OVERWRITTEN = "overwrittenChanges";
-
-    /** Detail of a cluster: that the loss of one node may reboot all, and what to do about it. */
-    public static final String FENCING_RISK = "fencingRisk";
+    /** What orders the changes. Programs rely on the names in JSON. */
+    public enum Mode {
+        /** The node itself. */
+        @JsonProperty("local")
+        LOCAL,
+        @JsonProperty("cluster")
+        RAFT,
+        @JsonProperty("corosync")
+        COROSYNC,
+        /** A running pmxcfs, which the node follows. */
+        @JsonProperty("observer")
+        OBSERVER,
+        /** Nothing: it is a past state. */
+        @JsonProperty("past")
+        PAST,
+        /** Something that only the version of the daemon knows. */
+        @JsonProperty("")
+        @JsonEnumDefaultValue
+        UNKNOWN
+    }
 
     public OrderStatus {
-        mode = mode == null ? "" : mode;
+        mode = mode == null ? Mode.UNKNOWN : mode;
         members = members == null ? List.of() : List.copyOf(members);
     }
 
     /** A node without a cluster, or a past state. */
-    public static OrderStatus alone(String mode) {
+    public static OrderStatus alone(Mode mode) {
         return new OrderStatus(mode, null, List.of());
     }
 
-    /**
-     * The cluster as one member sees it.
-     *
-     * @param engine name of the engine; null for that of {@code jpmxcfs cluster}
-     * @param configVersion {@code config_version} of corosync.conf
-     * @param leader name of the leader; null if the engine has none
-     * @param role role of this node
-     * @param term newest term of a leader; null if the engine has none
-     * @param trouble why this node takes no part; empty while it does
-     * @param verifiedIndex entry of the newest comparison of all trees; 0 for none
-     * @param verificationEqual its result, if the engine reports one; otherwise null
-     * @param details further values of the engine, shown as they are
-     */
-    public record Cluster(
-            String engine,
-            String name,
-            long configVersion,
-            boolean quorate,
-            String leader,
-            String role,
-            Long term,
-            String trouble,
-            long verifiedIndex,
-            Boolean verificationEqual,
-            @JsonAnyGetter @JsonAnySetter Map<String, Object> details) {
-        public Cluster {
-            details = details == null ? Map.of() : details;
-        }
+    /** The cluster as one member sees it: what both engines know. */
+    @JsonTypeInfo(
+            use = JsonTypeInfo.Id.NAME,
+            include = JsonTypeInfo.As.EXISTING_PROPERTY,
+            property = "engine",
+            defaultImpl = RaftStatus.class)
+    @JsonSubTypes(@JsonSubTypes.Type(value = CorosyncStatus.class, name = CorosyncStatus.ENGINE))
+    public sealed interface Cluster permits RaftStatus, CorosyncStatus {
+        String name();
 
-        /** How many changes of each node, by its name, a merge has removed in the last day. */
-        public Map<String, Number> overwritten() {
-            Map<String, Number> counts = new TreeMap<>();
-            if (details.get(OVERWRITTEN) instanceof Map<?, ?> found) {
-                found.forEach((node, count) -> counts.put(node.toString(), (Number) count));
-            }
-            return counts;
-        }
+        /** The {@code config_version} of corosync.conf. */
+        long configVersion();
+
+        boolean quorate();
+
+        /** What this node is at present, in the engine's words. */
+        String role();
+
+        /** Why this node takes no part; empty while it does. */
+        String trouble();
+
+        /** Grows with each comparison of all trees; 0 before the first. */
+        long verifiedIndex();
 
         /** That the loss of one node may reboot all, and what to do about it; normally empty. */
-        public String fencingRisk() {
-            return details.getOrDefault(FENCING_RISK, "").toString();
-        }
+        String fencingRisk();
 
-        public boolean isCorosync() {
-            return "corosync".equals(engine);
+        default boolean isCorosync() {
+            return this instanceof CorosyncStatus;
         }
     }
 
@@ -217,28 +209,29 @@ public record OrderStatus(
 
     /** Whether a comparison newer than that of entry {@code previous} has come to its end. */
     public boolean isVerifiedAfter(long previous) {
-        if (cluster == null || cluster.verifiedIndex <= previous) {
+        if (cluster == null || cluster.verifiedIndex() <= previous) {
             return false;
         }
         // With Corosync a member whose tree differs leaves the group by itself.
         return cluster.isCorosync()
                 || members.stream()
                         .filter(Member::online)
-                        .allMatch(member -> member.hasDigestOf(cluster.verifiedIndex));
+                        .allMatch(member -> member.hasDigestOf(cluster.verifiedIndex()));
     }
 
     /** Whether no two members were found to differ in the newest comparison. */
     public boolean isAlike() {
-        if (cluster == null || cluster.verifiedIndex == 0) {
+        if (cluster == null || cluster.verifiedIndex() == 0) {
             return true;
         }
-        boolean isEqual = cluster.verificationEqual == null || cluster.verificationEqual;
-        return isEqual
-                && members.stream()
-                                .filter(member -> member.hasDigestOf(cluster.verifiedIndex))
-                                .map(Member::digest)
-                                .distinct()
-                                .count()
-                        <= 1;
+        if (cluster instanceof CorosyncStatus corosync) {
+            return !Boolean.FALSE.equals(corosync.verification().verificationEqual());
+        }
+        return members.stream()
+                        .filter(member -> member.hasDigestOf(cluster.verifiedIndex()))
+                        .map(Member::digest)
+                        .distinct()
+                        .count()
+                <= 1;
     }
 }

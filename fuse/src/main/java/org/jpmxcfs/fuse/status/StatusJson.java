@@ -21,6 +21,7 @@ public final class StatusJson {
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
+                    .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
                     .defaultPropertyInclusion(
                             JsonInclude.Value.construct(
                                     JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
@@ -50,6 +51,10 @@ public final class StatusJson {
     /** A status as a JSON tree, to be shown field by field. */
     public static ObjectNode tree(Record status) {
         return JSON.valueToTree(status);
+    }
+
+    public static ObjectNode treeOf(OrderStatus.Cluster cluster) {
+        return JSON.valueToTree(cluster);
     }
 
     /**

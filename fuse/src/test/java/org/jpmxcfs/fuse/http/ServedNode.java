@@ -111,7 +111,7 @@ final class ServedNode implements AutoCloseable {
                 new NodeStatus.Server("http://127.0.0.1:" + port, ""),
                 null,
                 null,
-                OrderStatus.alone("local"));
+                OrderStatus.alone(OrderStatus.Mode.LOCAL));
     }
 
     SharedFiles files() {

@@ -84,7 +84,11 @@ class ClusterChangesTest {
     }
 
     private static void remove(SharedFiles tree, Path machine) throws IOException {
-        NodeRemoval.of(NODE, "berlin", tree, new OrderStatus("corosync", null, List.of()))
+        NodeRemoval.of(
+                        NODE,
+                        "berlin",
+                        tree,
+                        new OrderStatus(OrderStatus.Mode.COROSYNC, null, List.of()))
                 .run(new KeptFiles(machine, Instant.now()));
     }
 

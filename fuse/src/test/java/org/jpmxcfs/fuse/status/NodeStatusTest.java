@@ -44,16 +44,14 @@ class NodeStatusTest {
                         "node2",
                         false,
                         "no space");
-        Cluster cluster =
-                new Cluster(
-                        null, "home", 2, true, "a", "leader", 3L, "", 7, null, Map.of("id", "x"));
+        Cluster cluster = new RaftStatus("home", 2, true, "a", "leader", 3L, "", 7, "", "x");
         List<Member> members =
                 List.of(
                         new Member(
                                 "a", 1, "::1", 85, true, true, true, 0L, report, 0L, 7L, "beef", 6L,
                                 "late", "witness"),
                         Member.of("b", 4_000_000_000L, "", false, false, null, null));
-        NodeStatus status = live(new OrderStatus("cluster", cluster, members));
+        NodeStatus status = live(new OrderStatus(OrderStatus.Mode.RAFT, cluster, members));
 
         // when
         NodeStatus back = StatusJson.read(StatusJson.bytes(status), NodeStatus.class);
@@ -63,9 +61,34 @@ class NodeStatusTest {
     }
 
     @Test
+    void shouldReadAndWriteEachFieldOfACorosyncClusterAsEarlierVersionsDid() throws Exception {
+        String cluster =
+                "{'engine':'corosync','name':'home','configVersion':2,'quorate':true,'role':'synced',"
+                        + "'trouble':'','verifiedIndex':1,'verificationEqual':false,"
+                        + "'synchronisedMembers':3,'synchronisedTo':4000000000,'rowsPut':5,"
+                        + "'rowsRemoved':6,'synchronisationTime':7,'verificationTime':8,"
+                        + "'overwrittenChanges':{'b':9},'leftDuringVerification':['c'],'ring':10,"
+                        + "'nodeLossMillis':11,'fencingRisk':'late'}";
+
+        OrderStatus order = read("{'mode':'corosync','cluster':" + cluster + "}").order();
+
+        assertEquals(OrderStatus.Mode.COROSYNC, order.mode());
+        assertEquals(Map.of("b", 9L), ((CorosyncStatus) order.cluster()).overwrittenChanges());
+        assertFalse(order.isAlike());
+        assertEquals(
+                StatusJson.parse(cluster.replace('\'', '"').getBytes(StandardCharsets.UTF_8)),
+                StatusJson.parse(StatusJson.bytes(order)).get("cluster"));
+    }
+
+    @Test
+    void shouldReadTheModeOfALaterVersion() throws Exception {
+        assertEquals(OrderStatus.Mode.UNKNOWN, read("{'mode':'later'}").order().mode());
+    }
+
+    @Test
     void shouldNameItsFieldsAsCommandsPrintThem() {
         // when
-        ObjectNode json = StatusJson.tree(live(OrderStatus.alone("local")));
+        ObjectNode json = StatusJson.tree(live(OrderStatus.alone(OrderStatus.Mode.LOCAL)));
 
         // then
         String expected =

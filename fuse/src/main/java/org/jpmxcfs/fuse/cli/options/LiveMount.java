@@ -283,7 +283,7 @@ public record LiveMount(Path point, NodeStatus status) {
 
     /** Whether pmxcfs serves the tree, and the daemon only follows it. */
     public boolean isObserved() {
-        return status.order().mode().equals(OrderStatus.OBSERVER);
+        return status.order().mode() == OrderStatus.Mode.OBSERVER;
     }
 
     /** The files of the tree; a witness or standby has none, only a bare directory. */

@@ -29,7 +29,7 @@ public final class SingleNode implements Ordering {
 
     @Override
     public OrderStatus status() {
-        return OrderStatus.alone("local");
+        return OrderStatus.alone(OrderStatus.Mode.LOCAL);
     }
 
     @Override

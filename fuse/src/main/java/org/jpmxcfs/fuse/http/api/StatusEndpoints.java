@@ -36,7 +36,7 @@ record StatusEndpoints(ApiContext context, GuestNames names) {
 
     WebResponse members(ApiRequest request) {
         OrderStatus order = context.status().order();
-        ObjectNode cluster = order.inCluster().map(StatusJson::tree).orElseGet(ApiJson::object);
+        ObjectNode cluster = order.inCluster().map(StatusJson::treeOf).orElseGet(ApiJson::object);
         ArrayNode members = cluster.putArray("members");
         members(order, context.nodeName()).forEach(member -> members.add(StatusJson.tree(member)));
         StatusJson.addMillis(cluster);

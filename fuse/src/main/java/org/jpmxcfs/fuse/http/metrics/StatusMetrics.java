@@ -10,6 +10,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.RaftStatus;
 
 /** The status of a node as metrics. All of their names begin with {@code jpmxcfs_}. */
 final class StatusMetrics {
@@ -39,7 +40,7 @@ final class StatusMetrics {
 
     private void add(OrderStatus order, boolean isQuorate) {
         int count = Math.max(1, order.members().size());
-        Long term = order.inCluster().map(OrderStatus.Cluster::term).orElse(null);
+        Long term = order.cluster() instanceof RaftStatus raft ? raft.term() : null;
         gauge("quorate", "Whether changes are accepted now: 1 or 0.", isQuorate ? 1 : 0);
         gauge("members", "Nodes that are online, this one included.", order.onlineCount());
         gauge("configured_members", "Nodes of the cluster, online or not.", count);

@@ -109,7 +109,7 @@ class NodeRemovalTest {
         // given a renaming that was interrupted after its changes of the tree
         OrderStatus order =
                 new OrderStatus(
-                        "netty",
+                        OrderStatus.Mode.RAFT,
                         null,
                         List.of(
                                 OrderStatus.Member.of("a", 1, "10.0.0.1", true, true, null, null),
@@ -147,7 +147,7 @@ class NodeRemovalTest {
 
     private static OrderStatus order(boolean isOnline) {
         return new OrderStatus(
-                "corosync",
+                OrderStatus.Mode.COROSYNC,
                 null,
                 List.of(
                         OrderStatus.Member.of("a", 1, "10.0.0.1", true, true, null, null),

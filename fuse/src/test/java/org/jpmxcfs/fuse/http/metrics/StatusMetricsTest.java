@@ -34,7 +34,7 @@ class StatusMetricsTest {
                         null,
                         null,
                         null,
-                        OrderStatus.alone("local"));
+                        OrderStatus.alone(OrderStatus.Mode.LOCAL));
         PrometheusRegistry registry = new PrometheusRegistry();
         registry.register((MultiCollector) () -> StatusMetrics.of(status));
 

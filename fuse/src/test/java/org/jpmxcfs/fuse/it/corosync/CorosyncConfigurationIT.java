@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,8 +29,6 @@ class CorosyncConfigurationIT {
     private static final int CHANGES = Integer.getInteger("corosync.changes", COUNT);
     private static final int RELOADS_MAX = 2; // for each change
     private static final Duration STANDSTILL = Duration.ofMillis(500);
-
-    private static final String NODE_LOSS = "nodeLossMillis";
 
     private static CorosyncCluster cluster;
     private static int version = 1;
@@ -214,7 +213,7 @@ class CorosyncConfigurationIT {
 
         // then
         awaitHealth(node, "set 'token_coefficient: 125'");
-        assertEquals(timeouts(node), node.status().order().cluster().details().get(NODE_LOSS));
+        assertEquals(timeouts(node), nodeLossMillis(node));
 
         // when
         change(node, cluster.lan().config(++version));
@@ -222,10 +221,14 @@ class CorosyncConfigurationIT {
 
         // then
         Until.holds("no risk", () -> node.status().order().cluster().fencingRisk().isEmpty());
-        assertEquals(timeouts(node), node.status().order().cluster().details().get(NODE_LOSS));
+        assertEquals(timeouts(node), nodeLossMillis(node));
     }
 
     /** What Corosync itself has computed: how long it waits for a lost node. */
+    private static long nodeLossMillis(CorosyncNode node) {
+        return ((CorosyncStatus) node.status().order().cluster()).nodeLossMillis();
+    }
+
     private static int timeouts(CorosyncNode node) {
         return Stream.of("token", "consensus")
                 .map(key -> node.corosync().value("runtime.config.totem." + key).orElseThrow())

@@ -29,6 +29,7 @@ import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Lan;
 import org.jpmxcfs.fuse.it.cluster.Pace;
+import org.jpmxcfs.fuse.status.OrderStatus.Mode;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -51,8 +52,8 @@ class SwitchoverIT {
     /** More nodes leave a small machine no time for clients that write without a pause. */
     private static final long PAUSE_NANOS = COUNT > 3 ? TimeUnit.MILLISECONDS.toNanos(10) : 0;
 
-    private static final String OWN_ENGINE = "cluster"; // as the status names it
-    private static final String COROSYNC = "corosync";
+    private static final Mode OWN_ENGINE = Mode.RAFT;
+    private static final Mode COROSYNC = Mode.COROSYNC;
 
     private static CorosyncCluster cluster;
 
@@ -85,12 +86,12 @@ class SwitchoverIT {
 
         // when
         CommandRun plan = switchTo("netty", "--dry-run");
-        List<String> before = modes();
+        List<Mode> before = modes();
         restartPauses(clients);
         pace.hurryThrough(() -> switchTo("netty"));
         awaitProgress(clients);
         printPause("to netty", clients);
-        List<String> between = modes();
+        List<Mode> between = modes();
         Until.holds("Proxmox's tools see a quorum", SwitchoverIT::showsQuorum);
         restartPauses(clients);
         pace.hurryThrough(() -> switchTo("corosync"));
@@ -346,7 +347,7 @@ class SwitchoverIT {
     }
 
     /** Returns when all nodes work with this engine, by its name in the status. */
-    private static void use(String mode) {
+    private static void use(Mode mode) {
         Until.holds("all use one engine", SwitchoverIT::isSettled);
         if (!allUse(mode)) {
             switchTo(mode.equals(OWN_ENGINE) ? "netty" : "corosync");
@@ -357,7 +358,7 @@ class SwitchoverIT {
         }
     }
 
-    private static boolean allUse(String mode) {
+    private static boolean allUse(Mode mode) {
         return cluster.nodes().stream().allMatch(node -> node.status().order().mode().equals(mode));
     }
 
@@ -377,7 +378,7 @@ class SwitchoverIT {
         return true;
     }
 
-    private static List<String> modes() {
+    private static List<Mode> modes() {
         return cluster.nodes().stream().map(n -> n.status().order().mode()).distinct().toList();
     }
 

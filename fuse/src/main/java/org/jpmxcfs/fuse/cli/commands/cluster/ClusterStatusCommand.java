@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.Polling;
@@ -80,11 +81,11 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
     private static int show(LiveMount mount, boolean asJson, PrintWriter out) {
         OrderStatus status = mount.status().order();
         if (asJson) {
-            ObjectNode shown = StatusJson.tree(status.cluster());
+            ObjectNode shown = StatusJson.treeOf(status.cluster());
             shown.set("members", StatusJson.tree(status).get("members"));
             Facts.print(shown, true, out);
         } else {
-            Facts.print(StatusJson.tree(status.cluster()), out);
+            Facts.print(StatusJson.treeOf(status.cluster()), out);
             out.println();
             Facts.printTable(status.members(), out, COLUMNS);
             printTroubles(status, out);
@@ -107,12 +108,15 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
     }
 
     private static void printVerification(OrderStatus status, PrintWriter out) {
-        Object left = status.cluster().details().get(OrderStatus.LEFT);
-        if (left != null) {
+        List<String> left =
+                status.cluster() instanceof CorosyncStatus corosync
+                        ? corosync.verification().leftDuringVerification()
+                        : List.of();
+        if (!left.isEmpty()) {
             out.printf(
                     "%nLeft the cluster during the comparison: %s. A member leaves when its tree"
                             + " differs, and takes over the cluster's when it returns.%n",
-                    left.toString());
+                    String.join(", ", left));
         } else if (!status.isAlike()) {
             out.printf(
                     "%nThe states differ. A member that differs from the majority replaces its state"

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +17,7 @@ import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
+import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Names;
@@ -30,6 +30,7 @@ import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
+import org.jpmxcfs.transport.corosync.conf.NodeLoss;
 import org.jpmxcfs.transport.corosync.cpg.Corosync;
 import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
 
@@ -194,21 +195,23 @@ public final class CorosyncMember extends ClusterOrdering {
     public OrderStatus status() {
         Membership membership = membership();
         FileGroupStatus known = engine.groupStatus;
-        OrderStatus.Cluster cluster =
-                new OrderStatus.Cluster(
-                        "corosync",
+        Optional<NodeLoss> loss = configuration.nodeLoss();
+        CorosyncStatus cluster =
+                new CorosyncStatus(
                         Objects.requireNonNullElse(membership.cluster(), ""),
                         membership.clusterVersion(),
                         engine.isQuorate(),
-                        null,
                         known.mode.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        null,
                         trouble(known),
                         known.verificationCount,
-                        known.areTreesEqual,
-                        details(known));
+                        known.verification(engine::nameOf),
+                        known.synchronisation,
+                        known.overwrittenChanges(engine::nameOf),
+                        engine.ring,
+                        loss.map(NodeLoss::blockedMillis).orElse(null),
+                        loss.map(NodeLoss::fencingRisk).orElse(""));
         return new OrderStatus(
-                "corosync",
+                OrderStatus.Mode.COROSYNC,
                 cluster,
                 membership.members().stream()
                         .map(member -> statusOf(member, membership.clusterVersion()))
@@ -225,21 +228,6 @@ public final class CorosyncMember extends ClusterOrdering {
                 .filter(line -> !line.isEmpty())
                 .findFirst()
                 .orElse("");
-    }
-
-    private Map<String, Object> details(FileGroupStatus known) {
-        Map<String, Object> details = known.details(engine::nameOf);
-        details.put("ring", engine.ring);
-        configuration
-                .nodeLoss()
-                .ifPresent(
-                        loss -> {
-                            details.put("nodeLossMillis", loss.blockedMillis());
-                            if (!loss.fencingRisk().isEmpty()) {
-                                details.put(OrderStatus.FENCING_RISK, loss.fencingRisk());
-                            }
-                        });
-        return details;
     }
 
     private OrderStatus.Member statusOf(MembersFile.Member member, long version) {

@@ -2,13 +2,13 @@ package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.CorosyncStatus.Synchronisation;
+import org.jpmxcfs.fuse.status.CorosyncStatus.Verification;
 import org.jpmxcfs.transport.corosync.sync.Mode;
 import org.jpmxcfs.transport.corosync.wire.GroupMember;
 import org.slf4j.Logger;
@@ -22,34 +22,37 @@ final class FileGroupStatus {
     volatile Mode mode = Mode.START;
     volatile String trouble = ""; // why this node takes no part; empty while it does
     volatile long verificationCount; // since the start
-    volatile Boolean areTreesEqual; // as far as the last verification has found; null before it
-    private final Map<String, Object> details = new LinkedHashMap<>(); // guarded by this
-    private List<Integer> left = List.of(); // during the last verification; guarded by this
+    volatile Synchronisation synchronisation = Synchronisation.NONE; // written under this
+    private volatile Verified verified; // null before the first verification
     private final Map<Integer, Overwritten> overwritten = new HashMap<>(); // guarded by this
 
     /** The newest changes that a node lost when it took over another tree; no member has them. */
     private record Overwritten(long count, long seconds) {}
 
-    /** Further values for the status, with the names of nodes by their ids. */
-    synchronized Map<String, Object> details(IntFunction<String> names) {
-        Map<String, Object> shown = new LinkedHashMap<>(details);
+    /** The result of a verification, and the ids of the nodes that left during it. */
+    private record Verified(boolean isEqual, long seconds, List<Integer> left) {}
+
+    /** The newest verification, with the names of nodes by their ids. */
+    Verification verification(IntFunction<String> names) {
+        Verified last = verified;
+        return last == null
+                ? Verification.NONE
+                : new Verification(
+                        last.isEqual, last.seconds, last.left.stream().map(names::apply).toList());
+    }
+
+    /** How many changes each node has lost in the last day, by its name. */
+    synchronized Map<String, Long> overwrittenChanges(IntFunction<String> names) {
         long since = Instant.now().getEpochSecond() - OVERWRITTEN_SECONDS_SHOWN;
         overwritten.values().removeIf(loss -> loss.seconds < since);
-        if (!overwritten.isEmpty()) {
-            Map<String, Long> counts = new TreeMap<>();
-            overwritten.forEach((node, loss) -> counts.put(names.apply(node), loss.count));
-            shown.put(OrderStatus.OVERWRITTEN, counts);
-        }
-        if (!left.isEmpty()) {
-            shown.put(OrderStatus.LEFT, left.stream().map(names::apply).toList());
-        }
-        return shown;
+        Map<String, Long> counts = new TreeMap<>();
+        overwritten.forEach((node, loss) -> counts.put(names.apply(node), loss.count));
+        return counts;
     }
 
     synchronized void leaderFound(
             GroupMember leader, List<GroupMember> synced, List<GroupMember> all) {
-        details.put("synchronisedMembers", all.size());
-        synchronised(leader, 0, 0);
+        synchronised(all.size(), leader, 0, 0);
         LOG.info(
                 "synchronising {} members: node {} leads, {} equal to it",
                 all.size(),
@@ -58,7 +61,7 @@ final class FileGroupStatus {
     }
 
     synchronized void tookOver(GroupMember leader, int putCount, int removedCount) {
-        synchronised(leader, putCount, removedCount);
+        synchronised(synchronisation.synchronisedMembers(), leader, putCount, removedCount);
         LOG.info(
                 "state of node {} taken over: {} put, {} removed",
                 leader.nodeText(),
@@ -66,11 +69,15 @@ final class FileGroupStatus {
                 removedCount);
     }
 
-    private void synchronised(GroupMember leader, int putCount, int removedCount) {
-        details.put("synchronisedTo", Integer.toUnsignedLong(leader.nodeId()));
-        details.put("rowsPut", putCount);
-        details.put("rowsRemoved", removedCount);
-        details.put("synchronisationTime", Instant.now().getEpochSecond());
+    private void synchronised(
+            Integer memberCount, GroupMember leader, int putCount, int removedCount) {
+        synchronisation =
+                new Synchronisation(
+                        memberCount,
+                        Integer.toUnsignedLong(leader.nodeId()),
+                        putCount,
+                        removedCount,
+                        Instant.now().getEpochSecond());
     }
 
     /** A node takes over a tree that lacks some of its changes; 0 for none. */
@@ -82,10 +89,8 @@ final class FileGroupStatus {
 
     /** A verification has ended on this node. */
     synchronized void verified(GroupMember asker, boolean isEqual, List<GroupMember> gone) {
-        areTreesEqual = isEqual;
-        verificationCount++;
-        left = GroupMember.nodeIds(gone);
-        details.put("verificationTime", Instant.now().getEpochSecond());
+        verified = new Verified(isEqual, Instant.now().getEpochSecond(), GroupMember.nodeIds(gone));
+        verificationCount++; // last: who sees the count finds its result
         if (isEqual) {
             LOG.info("verification asked for by node {}: equal", asker.nodeText());
         } else if (!gone.isEmpty()) {

@@ -174,7 +174,7 @@ public final class ObservedNode implements Ordering, Sequencer {
 
     @Override
     public OrderStatus status() {
-        return OrderStatus.alone(OrderStatus.OBSERVER);
+        return OrderStatus.alone(OrderStatus.Mode.OBSERVER);
     }
 
     // --- changes --------------------------------------------------------------------------------

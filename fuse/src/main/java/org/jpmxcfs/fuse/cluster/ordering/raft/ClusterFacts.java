@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,6 +11,7 @@ import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.status.MemberReport;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
+import org.jpmxcfs.fuse.status.RaftStatus;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -46,13 +46,8 @@ record ClusterFacts(
                     + " 'jpmxcfs cluster leave --to-local'";
 
     OrderStatus asStatus() {
-        Map<String, Object> details = new TreeMap<>(Map.of("id", identity.link().clusterId()));
-        if (!fencingRisk.isEmpty()) {
-            details.put(OrderStatus.FENCING_RISK, fencingRisk);
-        }
-        OrderStatus.Cluster cluster =
-                new OrderStatus.Cluster(
-                        null,
+        RaftStatus cluster =
+                new RaftStatus(
                         identity.clusterName(),
                         config.map(CorosyncConf::configVersion).orElse(0L),
                         status.quorate(),
@@ -61,11 +56,11 @@ record ClusterFacts(
                         status.term(),
                         trouble(),
                         verification.index(),
-                        null,
-                        details);
+                        fencingRisk,
+                        identity.link().clusterId());
         long committed = newestCommitted();
         return new OrderStatus(
-                "cluster",
+                OrderStatus.Mode.RAFT,
                 cluster,
                 members().stream().map(member -> statusOf(member, committed)).toList());
     }
