@@ -62,7 +62,7 @@ class ManualIT {
                 if (isAsShown(run, example, likeness)) {
                     continue;
                 }
-                if (!IS_UPDATE || run.out().isBlank() && run.status() != 0) {
+                if (!IS_UPDATE || (run.out().isBlank() && run.status() != 0)) {
                     fail(describe(page, example, run));
                 }
                 int start = example.outputStart() + shift;
