@@ -100,6 +100,20 @@ final class BootedSystem implements AutoCloseable {
     }
 
     /**
+     * Copies pmxcfs into the shared directory, and the libraries that it needs into {@code lib}.
+     */
+    static void sharePmxcfs(Path program, Path shared) throws IOException {
+        Files.copy(program, shared.resolve("pmxcfs"), StandardCopyOption.COPY_ATTRIBUTES);
+        Path libraries = Files.createDirectory(shared.resolve("lib"));
+        CommandRun.of(
+                        "sh",
+                        "-c",
+                        "ldd '%s' | grep -oE '/[^ ]+' | grep -vE '/(libc|libm|ld-linux[^/]*)[.]so' | xargs cp -Lt '%s'"
+                                .formatted(program, libraries))
+                .requireSuccess();
+    }
+
+    /**
      * Boots it; where this cannot be done the test is skipped, but fails in continuous integration.
      *
      * @param shared a directory that the system sees as {@code /shared}, read-only

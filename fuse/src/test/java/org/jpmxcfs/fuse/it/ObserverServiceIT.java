@@ -4,9 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,14 +29,7 @@ class ObserverServiceIT {
         Assumptions.assumeTrue(PEER != null, "not run: JPMXCFS_PEER names no program of pmxcfs");
         Path root = Workplace.fresh(ObserverServiceIT.class);
         Path shared = BootedSystem.sharePackage(root);
-        Files.copy(Path.of(PEER), shared.resolve("pmxcfs"), StandardCopyOption.COPY_ATTRIBUTES);
-        Path libraries = Files.createDirectory(shared.resolve("lib"));
-        CommandRun.of(
-                        "sh",
-                        "-c",
-                        "ldd '%s' | grep -oE '/[^ ]+' | grep -vE '/(libc|libm|ld-linux[^/]*)[.]so' | xargs cp -Lt '%s'"
-                                .formatted(PEER, libraries))
-                .requireSuccess();
+        BootedSystem.sharePmxcfs(Path.of(PEER), shared);
         system = BootedSystem.boot(shared, root.resolve("boot.log"));
         system.sh(
                 """
