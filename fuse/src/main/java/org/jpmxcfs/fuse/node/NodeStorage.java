@@ -34,7 +34,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.FlushStatus;
 import org.jpmxcfs.materializer.Materializer;
-import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Sequencer;
 import org.slf4j.Logger;
@@ -168,7 +168,7 @@ final class NodeStorage extends NodePart {
             MovedHistory.beside(new DataDirectory(database.getParent()), config.data());
         }
         if (Files.notExists(config.data().database())) {
-            DatabaseReader.copyOfPmxcfs(database, config.data().database());
+            LiveDatabase.copy(database, config.data().database());
         }
     }
 

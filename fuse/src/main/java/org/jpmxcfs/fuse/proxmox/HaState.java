@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /** What HA keeps in {@code ha/manager_status}. An administrator can disarm it for some time. */
 public final class HaState {
@@ -33,6 +36,26 @@ public final class HaState {
         return disarm.isMissingNode()
                 ? Optional.empty()
                 : Optional.of(MAPPER.writeValueAsBytes(rest));
+    }
+
+    /**
+     * Whether a node runs HA's manager, and that has fenced the node of this guest or is doing so.
+     */
+    public static boolean isRecovering(byte[] state, String manager, GuestPath guest) {
+        try {
+            JsonNode all = MAPPER.readTree(state);
+            JsonNode service =
+                    Stream.of("vm:", "ct:")
+                            .map(kind -> all.path("service_status").path(kind + guest.id()))
+                            .filter(JsonNode::isObject)
+                            .findFirst()
+                            .orElseGet(MAPPER::missingNode);
+            return all.path("master_node").asText().equals(manager)
+                    && service.path("node").asText().equals(guest.node())
+                    && Set.of("fence", "recovery").contains(service.path("state").asText());
+        } catch (IOException unreadable) {
+            return false;
+        }
     }
 
     private static JsonNode read(SharedFiles tree) throws IOException {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.tree.TreeDifference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -165,7 +166,7 @@ class ObserverIT {
         }
         List<JsonNode> history = history("--all");
         Path live = root.resolve("live.db");
-        DatabaseReader.copyOfPmxcfs(root.resolve("lib/pve-cluster/config.db"), live);
+        LiveDatabase.copy(root.resolve("lib/pve-cluster/config.db"), live);
         observer.destroy();
         assertEquals(0, observer.waitFor());
 
@@ -194,6 +195,38 @@ class ObserverIT {
     }
 
     @Test
+    void shouldLetPmxcfsMakeTheSameChangesAsWithoutAnObserver() throws Exception {
+        // given saves in pairs, as Proxmox makes them
+        String saves =
+                """
+                for my $i (1 .. 400) {
+                    open(my $out, '>', "/etc/pve/saved.tmp.$$") or die; print $out $i; close($out);
+                    rename("/etc/pve/saved.tmp.$$", '/etc/pve/saved') or die;
+                    select(undef, undef, undef, $i % 2 ? 0.001 : 0.01);
+                }
+                """;
+        long first = versionOfPmxcfs();
+        run("perl", "-e", saves).requireSuccess();
+        long alone = versionOfPmxcfs() - first;
+        observe();
+
+        // when
+        run("perl", "-e", saves).requireSuccess();
+
+        // then
+        assertEquals(3 * 400, alone);
+        assertEquals(first + 2 * alone, versionOfPmxcfs());
+    }
+
+    private long versionOfPmxcfs() throws IOException {
+        Path copy = root.resolve("live.db");
+        LiveDatabase.copy(root.resolve("lib/pve-cluster/config.db"), copy);
+        try (DatabaseReader rows = DatabaseReader.openEdited(copy)) {
+            return rows.loadEdited(new ArrayList<>()).version();
+        }
+    }
+
+    @Test
     void shouldBringAFileBackAndGoOnAfterACrashOfPmxcfs() throws Exception {
         // given
         Process observer = observe();
@@ -211,7 +244,9 @@ class ObserverIT {
         machine.descendants()
                 .filter(child -> child.info().command().equals(Optional.of(PEER)))
                 .forEach(ProcessHandle::destroyForcibly);
-        run("umount", "--lazy", "/etc/pve").requireSuccess();
+        Until.holds("dead", () -> run(launcher("health")).out().contains("start pve-cluster"));
+        assertTrue(jpmxcfs("history").contains("storage.cfg"));
+        run("umount", "/etc/pve").requireSuccess();
         started.add(
                 new ProcessBuilder(command(PEER, "-l", "-f"))
                         .redirectErrorStream(true)
@@ -222,8 +257,15 @@ class ObserverIT {
 
         // then
         Until.holds("followed", () -> jpmxcfs("history").contains("after"));
+        Until.holds(
+                "a program is named",
+                () -> {
+                    Files.writeString(served("named"), "x");
+                    return history("named").stream().anyMatch(change -> change.has("by"));
+                });
         observer.destroy();
         assertEquals(0, observer.waitFor());
+        assertTrue(run(launcher("health")).out().contains("systemctl start jpmxcfs-observe"));
     }
 
     @Test
@@ -283,6 +325,7 @@ class ObserverIT {
         Process observer = observe("--web=127.0.0.1:5411");
         Files.writeString(served("storage.cfg"), "dir: wrong\n");
         String token = jpmxcfs("web", "token", "add", "test").lines().findFirst().orElseThrow();
+        Until.holds("the token", () -> jpmxcfs("history", "--all").contains("token"));
         String body = "{\"path\":\"storage.cfg\",\"at\":\"1\"}";
 
         // when

@@ -1,5 +1,6 @@
 package org.jpmxcfs.materializer.history;
 
+import java.util.List;
 import java.util.function.Predicate;
 import org.jpmxcfs.log.model.Author;
 
@@ -17,7 +18,15 @@ public record Selection(Predicate<Author> by, Predicate<String> path) {
     public boolean includes(PathChange change) {
         return by.test(change.by())
                 && (change.takeover() != null
-                        || path.test(change.path())
-                        || change.target() != null && path.test(change.target()));
+                        ? includes(change.takeover())
+                        : path.test(change.path())
+                                || (change.target() != null && path.test(change.target())));
+    }
+
+    /** A transfer is left out if it has changed files, and none of them is selected. */
+    private boolean includes(TransferSummary transfer) {
+        List<String> paths =
+                transfer.sizes().keySet().stream().filter(name -> !name.isEmpty()).toList();
+        return paths.isEmpty() || paths.stream().anyMatch(path);
     }
 }

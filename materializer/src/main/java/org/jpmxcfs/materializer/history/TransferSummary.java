@@ -5,6 +5,7 @@ import static org.jpmxcfs.materializer.history.PathChange.ABSENT;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -34,6 +35,14 @@ public record TransferSummary(
                 begun.source() == Transfer.Source.DATABASE && !begun.reason().isEmpty();
         String reason = isExplained ? "; " + Names.toText(begun.reason()) : "";
         return "%s: %d put, %d removed%s".formatted(what, put, removed, reason);
+    }
+
+    /** The changed paths that hold configuration, in order. */
+    public List<String> configurationPaths() {
+        return sizes.keySet().stream()
+                .filter(path -> !path.isEmpty() && !BackgroundPaths.isAny(path))
+                .sorted()
+                .toList();
     }
 
     /** Applies a part of a transfer. Returns null unless it is a successful commit. */

@@ -1,5 +1,6 @@
 package org.jpmxcfs.materializer.sqlite;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.model.Names;
@@ -31,7 +33,9 @@ public final class CommitReader implements AutoCloseable {
     private static final int FRAME_SIZE_OFFSET = 4; // of the database; 0 within a transaction
     private static final int FRAME_SALT_OFFSET = 8;
     private static final int FRAME_SUM_OFFSET = 16;
-    private static final int ROOT_PAGE = 2; // of the first table that a database gets
+    private static final int FIRST_FREE_PAGE = 2; // behind that of the schema
+    private static final int AUTO_VACUUM_OFFSET = 52; // in the database; not 0 if it is on
+    private static final int MAP_ENTRY_BYTES = 5;
     private static final int DIRECTORY = 4; // DT_DIR in <dirent.h>
     private static final byte INTERIOR = 5;
     private static final byte LEAF = 13;
@@ -41,13 +45,23 @@ public final class CommitReader implements AutoCloseable {
     private final Map<Integer, TablePage> known = new HashMap<>(); // as of the last transaction
     private Set<Integer> used = Set.of(); // the pages of the table; others may have old rows
     private FileChannel log; // null while there is none
-    private FileIdentity identity; // of the open log
-    private FileIdentity described; // the database that has the known pages
+    private Object identity; // of the open log
+    private Named named; // at the last look; null before the first
+    private boolean isInterrupted;
+    private boolean hasHeader; // whether the fields below are those of the open log
+    private boolean hasPageMaps; // as with auto_vacuum
     private int pageBytes;
     private boolean isBigEndian;
     private long salt;
     private long offset; // behind the last transaction
     private int[] sum; // at that offset
+
+    /**
+     * The files that have the names of database and log.
+     *
+     * @param emptySince tells empty logs apart, which may get the same inode; 0 for all others
+     */
+    private record Named(FileIdentity database, FileIdentity log, long emptySince) {}
 
     /** What a page of the table holds: rows, or pages with rows. */
     private record TablePage(List<Integer> children, Map<Long, Integer> cells) {
@@ -101,36 +115,60 @@ public final class CommitReader implements AutoCloseable {
 
     /** The next transaction; null while there is none. */
     public Commit next() throws IOException {
-        Commit next = log == null ? null : read();
-        if (next == null && (log == null || !isCurrent()) && begin()) {
-            next = read();
+        Commit next = hasHeader ? read() : null;
+        if (next != null) {
+            return next;
         }
-        return next;
+        File file = logFile.toFile();
+        long emptySince = file.length() == 0 ? file.lastModified() : 0;
+        Named now = new Named(FileIdentity.of(database), FileIdentity.of(logFile), emptySince);
+        if (!now.equals(named)) {
+            findLog();
+            isInterrupted = named != null;
+            named = now;
+        }
+        return log != null && (isCurrent() || begin()) ? read() : null;
+    }
+
+    /**
+     * Whether the log was created, replaced or deleted since the last call. Another program may
+     * have changed the database then, without a transaction in any log that was read.
+     */
+    public boolean wasInterrupted() {
+        boolean was = isInterrupted;
+        isInterrupted = false;
+        return was;
+    }
+
+    /** Goes on with the log that pmxcfs writes now, which need not have a name. */
+    public void findLog() throws IOException {
+        Optional<Path> live = LiveDatabase.logOf(database);
+        Object found = live.map(file -> FileIdentity.of(file).key()).orElse(null);
+        if (log != null && found != null && found.equals(identity)) {
+            return;
+        }
+        close();
+        known.clear();
+        used = Set.of();
+        try {
+            log = live.isPresent() ? FileChannel.open(live.get()) : null;
+            identity = found;
+        } catch (NoSuchFileException stopped) {
+            // The next log gets the name.
+        }
     }
 
     /** Whether what was read last is the end of the present log, and not of an earlier one. */
     private boolean isCurrent() throws IOException {
-        ByteBuffer header = bytes(log, 0, HEADER_BYTES);
-        return identity.isInPlace() && header != null && header.getLong(SALT_OFFSET) == salt;
+        ByteBuffer header = hasHeader ? bytes(log, 0, HEADER_BYTES) : null;
+        return header != null && header.getLong(SALT_OFFSET) == salt;
     }
 
-    /** Begins at the start of the present log; false if it has none yet. */
+    /** Begins at the start of the log; false if it has none yet. */
     private boolean begin() throws IOException {
-        close();
-        try {
-            log = FileChannel.open(logFile);
-        } catch (NoSuchFileException none) {
-            return false;
-        }
-        identity = FileIdentity.of(logFile);
-        if (described == null || !described.isInPlace()) {
-            described = FileIdentity.of(database);
-            known.clear();
-            used = Set.of();
-        }
+        hasHeader = false;
         ByteBuffer header = bytes(log, 0, HEADER_BYTES);
         if (header == null || (header.getInt(0) & ~1) != MAGIC) {
-            close();
             return false;
         }
         isBigEndian = (header.getInt(0) & 1) == 1;
@@ -138,11 +176,8 @@ public final class CommitReader implements AutoCloseable {
         salt = header.getLong(SALT_OFFSET);
         sum = add(new int[2], header, 0, SUM_OFFSET);
         offset = HEADER_BYTES;
-        if (!isSum(sum, header, SUM_OFFSET)) { // it is being written
-            close();
-            return false;
-        }
-        return true;
+        hasHeader = isSum(sum, header, SUM_OFFSET); // otherwise it is being written
+        return hasHeader;
     }
 
     private Commit read() throws IOException {
@@ -171,7 +206,11 @@ public final class CommitReader implements AutoCloseable {
     /** Finds the rows, and those that the same pages had before. */
     private Commit commit(Map<Integer, ByteBuffer> pages) throws IOException {
         if (used.isEmpty()) {
-            used = pagesFrom(ROOT_PAGE);
+            try (FileChannel file = FileChannel.open(database)) {
+                ByteBuffer setting = bytes(file, AUTO_VACUUM_OFFSET, Integer.BYTES);
+                hasPageMaps = setting != null && setting.getInt(0) != 0;
+            }
+            used = pagesFrom(rootPage());
         }
         Commit commit = new Commit(pages);
         boolean isRestructured = false;
@@ -182,13 +221,13 @@ public final class CommitReader implements AutoCloseable {
                 commit.removed.addAll(before.cells.keySet());
                 isRestructured |= !before.children.isEmpty();
             }
-            TablePage now = number < ROOT_PAGE ? TablePage.NONE : tablePage(page.getValue());
+            TablePage now = mayBeOfTable(number) ? tablePage(page.getValue()) : TablePage.NONE;
             isRestructured |= !now.children.isEmpty();
             known.put(number, now);
         }
         if (isRestructured) {
             Set<Integer> released = used;
-            used = pagesFrom(ROOT_PAGE);
+            used = pagesFrom(rootPage());
             released.removeAll(used);
             for (int number : released) {
                 commit.removed.addAll(tablePage(number).cells.keySet());
@@ -207,6 +246,18 @@ public final class CommitReader implements AutoCloseable {
         }
         commit.removed.removeAll(commit.cells.keySet());
         return commit;
+    }
+
+    /** That of the first table that a database gets. */
+    private int rootPage() {
+        return hasPageMaps ? FIRST_FREE_PAGE + 1 : FIRST_FREE_PAGE;
+    }
+
+    /** A map of pages stands before those that it describes. */
+    private boolean mayBeOfTable(int number) {
+        int mapDistance = pageBytes / MAP_ENTRY_BYTES + 1;
+        return number >= FIRST_FREE_PAGE
+                && !(hasPageMaps && (number - FIRST_FREE_PAGE) % mapDistance == 0);
     }
 
     /** This page of the table, and all below it. */
@@ -378,6 +429,7 @@ public final class CommitReader implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        hasHeader = false;
         if (log != null) {
             log.close();
             log = null;

@@ -66,23 +66,6 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
         return open(file, SqliteConnections::anyReader, true);
     }
 
-    /**
-     * Copies a database as of its last transaction, which pmxcfs may be using, or was using when it
-     * was killed. It is locked for some milliseconds, and only against writes of its log into it.
-     */
-    public static void copyOfPmxcfs(Path file, Path target) throws StoreException {
-        try (DatabaseReader live = openEdited(file)) {
-            live.copyTo(target);
-        } catch (StoreException unreadable) {
-            if (!DatabaseFiles.hasLog(file)) {
-                throw unreadable;
-            }
-            // Without a writer, a log is read only by a connection that may write.
-            DatabaseFiles.copy(file, target);
-            DatabaseFiles.foldLog(target);
-        }
-    }
-
     private static DatabaseReader open(Path file, Opening opening, boolean isEdited)
             throws StoreException {
         try {

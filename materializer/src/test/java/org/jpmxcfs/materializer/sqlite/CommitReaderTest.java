@@ -13,8 +13,9 @@ import java.util.Set;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.sqlite.CommitReader.Commit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitReaderTest {
     private static final int CHANGES = 5_000;
@@ -22,11 +23,13 @@ class CommitReaderTest {
 
     @TempDir private Path directory;
 
-    @Test
-    void shouldFindEachChangeOnceAlsoOverCheckpoints() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "FULL"})
+    void shouldFindEachChangeOnceAlsoOverCheckpoints(String autoVacuum) throws Exception {
         long seed = TestSeed.get();
         Random random = new Random(seed);
         Path file = directory.resolve("config.db");
+        PeerDatabase.edit(file, "PRAGMA auto_vacuum=" + autoVacuum, "VACUUM");
         List<PeerDatabase.Change> expected = new ArrayList<>();
         int seen = 0;
         try (PeerDatabase peer = new PeerDatabase(file, 1);

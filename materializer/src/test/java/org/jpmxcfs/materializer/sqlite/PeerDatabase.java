@@ -1,5 +1,7 @@
 package org.jpmxcfs.materializer.sqlite;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -24,12 +26,14 @@ public final class PeerDatabase implements AutoCloseable {
 
     private final List<Known> files = new ArrayList<>();
     private final Connection connection;
+    private final Path file;
     private final int writer;
     private long version;
     private long seconds = System.currentTimeMillis() / 1000;
 
     /** Opens or makes a database, as the node with this id. */
     public PeerDatabase(Path file, int writer) throws SQLException {
+        this.file = file;
         this.writer = writer;
         connection = DriverManager.getConnection("jdbc:sqlite:" + file);
         execute("PRAGMA journal_mode=WAL");
@@ -38,6 +42,23 @@ public final class PeerDatabase implements AutoCloseable {
         version = Schema.number(connection, "SELECT max(version) FROM tree");
         if (version == 0) {
             change(0, 0);
+        }
+    }
+
+    /** Does what sqlite3 does at its end beside a pmxcfs in the background: deletes the log. */
+    public void loseLog() throws SQLException, IOException {
+        execute("PRAGMA wal_checkpoint");
+        Files.delete(DatabaseFiles.beside(file, "-shm"));
+        Files.delete(DatabaseFiles.beside(file, "-wal"));
+    }
+
+    /** Runs statements on a database that is not in use, as an administrator does. */
+    public static void edit(Path file, String... statements) throws SQLException {
+        try (Connection editor = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = editor.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
         }
     }
 

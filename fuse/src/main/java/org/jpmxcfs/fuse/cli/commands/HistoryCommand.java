@@ -273,8 +273,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             OpenPast open, LiveHistory history, String name, ChangeFilter filter)
             throws IOException {
         List<PathChange> changes = new ArrayList<>();
-        forEach(history, name, filter, changes::add);
-        changes.removeIf(change -> change.takeover() != null);
+        forEach(history, name, filter, change -> changes.addAll(byFile(change, name, filter)));
         Terminal terminal = Terminal.ofOutput();
         NodeNames nodes = history.nodes();
         AuthorText authors = new AuthorText();
@@ -304,6 +303,18 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                     out.println();
                 });
         return !changes.isEmpty();
+    }
+
+    /** A change; for a transfer, one change for each wanted file that it has changed. */
+    private static List<PathChange> byFile(PathChange change, String name, ChangeFilter filter) {
+        if (change.takeover() == null) {
+            return List.of(change);
+        }
+        String asked = change.path().isEmpty() ? name : change.path(); // maybe a former name
+        return change.byPath()
+                .filter(file -> asked.isEmpty() || (file.path() + '/').startsWith(asked + '/'))
+                .filter(file -> filter.path().test(file.path()))
+                .toList();
     }
 
     private LiveHistory live(OpenPast open) throws IOException {

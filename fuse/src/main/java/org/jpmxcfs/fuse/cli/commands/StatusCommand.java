@@ -97,6 +97,9 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
             Facts.print(tree(mounts), true, out);
             return;
         }
+        if (mounts.live().isEmpty() && mounts.silent().isEmpty() && LiveMount.isSystemObserved()) {
+            throw new UserException(LiveMount.observerAdvice());
+        }
         if (mounts.live().isEmpty() && mounts.silent().isEmpty() && mounts.dead().isEmpty()) {
             throw new UserException(
                     "jpmxcfs is not mounted on this machine; mount it with 'jpmxcfs mount'");

@@ -46,12 +46,9 @@ public final class DataDirOption {
         if (mount.isPresent()) {
             return mount.get().data();
         }
-        DataDirectory observed = DataDirectory.OBSERVED;
-        boolean isObserved =
-                given == null
-                        && Files.isDirectory(observed.journal())
-                        && Files.notExists(DataDirectory.OF_SYSTEM.journal());
-        return isObserved ? observed : directory(given);
+        return given == null && LiveMount.isSystemObserved()
+                ? DataDirectory.OBSERVED
+                : directory(given);
     }
 
     private static DataDirectory directory(Path given) {

@@ -94,6 +94,19 @@ public record LiveMount(Path point, NodeStatus status) {
         return around.isPresent() ? Optional.of(at(around.get())) : only(all());
     }
 
+    /** Whether this machine has the history of an observer, and none of a node. */
+    public static boolean isSystemObserved() {
+        return Files.isDirectory(DataDirectory.OBSERVED.journal())
+                && Files.notExists(DataDirectory.OF_SYSTEM.journal());
+    }
+
+    /** What to do where no observer answers. Mounting jpmxcfs would take the place of pmxcfs. */
+    public static String observerAdvice() {
+        return Files.exists(NodeConfig.Mount.POINT_OF_SYSTEM.resolve(".version"))
+                ? "the observer is not running; start it with 'systemctl start jpmxcfs-observe'"
+                : "pmxcfs and its observer are not running; start them with 'systemctl start pve-cluster jpmxcfs-observe'";
+    }
+
     /** The only live mount of these, apart from past states. */
     static Optional<LiveMount> only(All mounts) throws UserException {
         if (!mounts.denied().isEmpty()) {
@@ -241,6 +254,11 @@ public record LiveMount(Path point, NodeStatus status) {
         }
         if (cause instanceof SocketTimeoutException) {
             return silence(point, ANSWER_WITHIN, cause);
+        }
+        if ((cause instanceof NoSuchFileException || MountPoints.isDisconnection(cause))
+                && point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
+                && isSystemObserved()) {
+            return new UserException(point + ": " + observerAdvice(), cause);
         }
         if (cause instanceof NoSuchFileException) {
             return new UserException(

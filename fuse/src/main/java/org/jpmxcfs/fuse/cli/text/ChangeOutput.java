@@ -7,6 +7,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.PathChangeJson;
@@ -28,6 +29,7 @@ public final class ChangeOutput {
     /** Rows to print at once, in aligned columns. */
     private static final int ROWS_MAX = 4 << 10;
 
+    private static final int FILES_MAX = 3;
     private static final int AUTHOR_CHARS_MAX = 14;
     private static final DateTimeFormatter RECENT = DateTimeFormatter.ofPattern("MM-dd HH:mm");
     private static final DateTimeFormatter RECENT_STEP =
@@ -79,7 +81,7 @@ public final class ChangeOutput {
         return List.of(
                 Long.toString(change.index()),
                 time(change.timeMillis(), RECENT),
-                change.by().isKnown() ? by(change.by()) : nodes.of(change.origin()),
+                change.by().isKnown() ? by(change.by()) : node(change, nodes),
                 word(change),
                 place(change, nodes) + note);
     }
@@ -100,6 +102,13 @@ public final class ChangeOutput {
         boolean isRecent = Math.abs(nowMillis - millis) < TimeUnit.DAYS.toMillis(300);
         return (isRecent ? recent : OLD)
                 .format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()));
+    }
+
+    /** A transfer has the id 0 also in a cluster, where no node has that. */
+    private static String node(PathChange change, NodeNames nodes) {
+        return change.takeover() != null && !nodes.names().containsKey(change.origin())
+                ? AuthorText.UNKNOWN
+                : nodes.of(change.origin());
     }
 
     /** The user, with the program if it is on this machine. */
@@ -124,13 +133,25 @@ public final class ChangeOutput {
     private static String place(PathChange change, NodeNames nodes) {
         if (change.takeover() != null) {
             String text = change.takeover().text(nodes);
-            return change.path().isEmpty()
-                    ? text
-                    : Printable.path(change.path()) + "  (" + text + ")";
+            String files =
+                    files(
+                            change.path().isEmpty()
+                                    ? change.takeover().configurationPaths()
+                                    : List.of(change.path()));
+            return files.isEmpty() ? text : files + "  (" + text + ")";
         }
         return change.target() == null
                 ? Printable.path(change.path())
                 : move(Printable.path(change.path()), Printable.path(change.target()));
+    }
+
+    private static String files(List<String> paths) {
+        String first =
+                paths.stream()
+                        .limit(FILES_MAX)
+                        .map(Printable::path)
+                        .collect(Collectors.joining(", "));
+        return paths.size() > FILES_MAX ? first + ", ..." : first;
     }
 
     /** Both paths, with what they have in common once, such as {@code nodes/{a => b}/lxc}. */

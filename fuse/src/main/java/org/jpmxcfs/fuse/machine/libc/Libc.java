@@ -90,6 +90,8 @@ public final class Libc {
 
         int fanotify_mark(int descriptor, int flags, long mask, int directory, String path);
 
+        int name_to_handle_at(int directory, String path, Pointer handle, int[] mount, int flags);
+
         @ssize_t
         long sendmsg(int socket, Pointer message, int flags);
 

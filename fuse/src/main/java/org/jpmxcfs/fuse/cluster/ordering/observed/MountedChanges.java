@@ -7,15 +7,16 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -25,6 +26,8 @@ import org.jpmxcfs.materializer.tree.Tree;
 
 /** Makes changes through the mount of pmxcfs. */
 final class MountedChanges {
+    private static final String OWN_NODE = "local"; // a link that is always there
+
     private final Path mountPoint;
     private final Supplier<Tree> tree;
 
@@ -33,17 +36,31 @@ final class MountedChanges {
         this.tree = tree;
     }
 
-    /**
-     * Whether pmxcfs is mounted, and accepts changes. Without quorum the modes have no write bits.
-     */
+    /** Whether pmxcfs answers at a mount point. */
+    static boolean isRunning(Path mountPoint) {
+        return Files.isSymbolicLink(mountPoint.resolve(OWN_NODE));
+    }
+
+    /** Whether pmxcfs is running, and has quorum. The mode of the root does not show that. */
     boolean isWritable() {
         try {
-            return MountPoints.isMounted(mountPoint)
-                    && Files.getPosixFilePermissions(mountPoint)
-                            .contains(PosixFilePermission.OWNER_WRITE);
+            return Files.getPosixFilePermissions(
+                            mountPoint.resolve(OWN_NODE), LinkOption.NOFOLLOW_LINKS)
+                    .contains(PosixFilePermission.OWNER_WRITE);
         } catch (IOException unreachable) {
             return false;
         }
+    }
+
+    /** Why pmxcfs accepts no changes; empty if it does. */
+    Optional<String> trouble() {
+        if (isWritable()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                isRunning(mountPoint)
+                        ? "pmxcfs has no quorum, so the changes of other nodes are not recorded; see 'pvecm status'"
+                        : "pmxcfs is not running; start it with 'systemctl start pve-cluster'");
     }
 
     Outcome make(Mutation mutation) throws IOException {

@@ -8,6 +8,7 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,6 @@ import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.Materializer;
-import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
@@ -49,6 +49,11 @@ public final class ObservedNode implements Ordering, Sequencer {
     /** Each time, pmxcfs writes the whole log into the answer. */
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Each attempt to catch up copies the database. */
+    private static final long BEHIND_CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** What is left of the disk belongs to pmxcfs and to the system. */
@@ -62,10 +67,17 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final PeerLog log;
     private final ChangeAuthors authors;
     private final ObservedTree observed;
+    private final ProgressCheck comparison;
     private final BackgroundTask task =
             new BackgroundTask("observer", RETRY_NANOS, this::look, this::report);
     private WatchService notices; // null before the start
     private long logCopiedNanos = System.nanoTime() - LOG_NANOS;
+    private long lookedNanos = System.nanoTime(); // at the mount
+    private long checkedNanos = System.nanoTime();
+    private volatile Optional<Lag> lag = Optional.empty();
+
+    /** A file that pmxcfs has changed, while the tree stays at this version. */
+    private record Lag(String file, long version) {}
 
     /**
      * Observes nothing before {@link #begin}. The data directory is this node's own; database and
@@ -83,6 +95,7 @@ public final class ObservedNode implements Ordering, Sequencer {
         this.database = database;
         this.materializer = materializer;
         this.mounted = new MountedChanges(mountPoint, materializer::tree);
+        this.comparison = new ProgressCheck(mountPoint, materializer::tree);
         this.log = new PeerLog(mountPoint);
         this.authors =
                 new ChangeAuthors(mountPoint, materializer::tree, Names.ofText(nodeName), log);
@@ -107,7 +120,7 @@ public final class ObservedNode implements Ordering, Sequencer {
                         notices,
                         StandardWatchEventKinds.ENTRY_CREATE,
                         StandardWatchEventKinds.ENTRY_MODIFY);
-        authors.followMount();
+        authors.writers().followMount();
         try {
             follow();
         } catch (IOException later) {
@@ -120,10 +133,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private long look() throws IOException {
         try {
             WatchKey key = notices.poll(LOOK_NANOS, TimeUnit.NANOSECONDS);
-            if (key == null) {
-                authors.followMount();
-                copyLog();
-            } else {
+            if (key != null) {
                 key.pollEvents();
                 key.reset();
             }
@@ -131,7 +141,34 @@ public final class ObservedNode implements Ordering, Sequencer {
             return BackgroundTask.END;
         }
         follow();
+        if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
+            lookedNanos = System.nanoTime();
+            authors.writers().followMount();
+            copyLog();
+            checkProgress();
+        }
         return PAUSE_NANOS;
+    }
+
+    /** Catches up if pmxcfs has moved on unnoticed. If that fails, it is a trouble. */
+    private void checkProgress() throws IOException {
+        if (System.nanoTime() - checkedNanos < (lag.isEmpty() ? CHECK_NANOS : BEHIND_CHECK_NANOS)) {
+            return;
+        }
+        checkedNanos = System.nanoTime();
+        long version = materializer.tree().version();
+        Optional<String> file = comparison.differingFile();
+        follow();
+        if (file.isEmpty() || materializer.tree().version() != version) {
+            lag = Optional.empty();
+            return;
+        }
+        if (lag.isEmpty()) {
+            LOG.warn("{} has changed unnoticed: reading {} again", file.get(), database);
+        }
+        lag = Optional.of(new Lag(file.get(), version));
+        observed.miss("changed unnoticed");
+        follow();
     }
 
     private void copyLog() throws IOException {
@@ -139,15 +176,14 @@ public final class ObservedNode implements Ordering, Sequencer {
             return;
         }
         logCopiedNanos = System.nanoTime();
-        List<PeerLog.Line> lines = log.newest();
+        List<PeerLog.Line> lines = log.read();
         Set<PeerLog.Line> known =
                 materializer.tree().clusterLog().newest(ClusterLog.LINES_MAX).stream()
                         .map(PeerLog.Line::of)
                         .collect(Collectors.toSet());
-        for (int i = lines.size() - 1; i >= 0; i--) {
-            if (!known.contains(lines.get(i))) {
-                observed.append(
-                        lines.get(i).seconds() * 1000, lines.get(i).message(), Author.UNKNOWN);
+        for (PeerLog.Line line : lines) {
+            if (!known.contains(line)) {
+                observed.append(line.seconds() * 1000, line.message(), Author.UNKNOWN);
             }
         }
     }
@@ -191,11 +227,15 @@ public final class ObservedNode implements Ordering, Sequencer {
             if (at == null) {
                 return observed.append(System.currentTimeMillis(), mutation, by);
             }
-            Tree tree = materializer.tree();
-            authors.expect(tree.pathOf(at), by);
-            Outcome outcome = mounted.make(mutation);
-            follow(); // so that the caller finds its change in this tree
-            return outcome;
+            String path = Objects.toString(materializer.tree().pathOf(at), "");
+            authors.submitting(path, by);
+            try {
+                Outcome outcome = mounted.make(mutation);
+                follow(); // so that the caller finds its change in this tree
+                return outcome;
+            } finally {
+                authors.submitted(path);
+            }
         } catch (IOException e) {
             LOG.warn("a change was not made: {}", FailureText.of(e));
             return Outcome.refused(Refusal.IO_ERROR);
@@ -209,7 +249,17 @@ public final class ObservedNode implements Ordering, Sequencer {
 
     @Override
     public Optional<String> trouble() {
-        return Optional.of(task.trouble()).filter(reason -> !reason.isEmpty());
+        return mounted.trouble()
+                .or(() -> Optional.of(task.trouble()).filter(reason -> !reason.isEmpty()))
+                .or(this::lagText);
+    }
+
+    private Optional<String> lagText() {
+        return lag.filter(behind -> behind.version == materializer.tree().version())
+                .map(
+                        behind ->
+                                "changes are not recorded: pmxcfs has changed %s, and %s does not show it; check --database, or run 'systemctl restart pve-cluster'"
+                                        .formatted(behind.file, database));
     }
 
     @Override

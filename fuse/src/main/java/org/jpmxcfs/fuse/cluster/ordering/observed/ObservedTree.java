@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.cluster.ordering.observed.ChangeAuthors.Change;
 import org.jpmxcfs.fuse.data.DatabaseImport;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.Journal;
@@ -24,6 +25,7 @@ import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.sqlite.CommitReader;
 import org.jpmxcfs.materializer.sqlite.CommitReader.Commit;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.slf4j.Logger;
@@ -39,7 +41,6 @@ final class ObservedTree implements AutoCloseable {
     private static final long COMPARISON_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final int AHEAD_MAX = 2_000; // each takes some pages of memory
     private static final int HURRY_FROM = 50; // changes that wait
-    private static final Pattern UNFINISHED = Pattern.compile(".*\\.tmp\\.[0-9]+");
     private static final long TERM = 0;
     private static final long NEVER_RETRIED = 0;
 
@@ -52,10 +53,11 @@ final class ObservedTree implements AutoCloseable {
     private final CommitReader reader;
     private FileIdentity identity; // of the database
     private long comparedNanos = System.nanoTime();
-    private final Deque<Commit> ahead = new ArrayDeque<>(); // read before they could be applied
-    private String unfinished = ""; // the last file with a temporary name
-    private Author unfinishedBy;
+    private long drainedNanos = System.nanoTime(); // all transactions before it are read
+    private final Deque<Pending> ahead = new ArrayDeque<>(); // read before they could be applied
     private String gap; // why the tree may differ from the database; null while it does not
+
+    private record Pending(Commit commit, Arrival arrival) {}
 
     /** A tree that follows nothing yet; {@code copy} is where copies of the database are made. */
     ObservedTree(
@@ -85,25 +87,37 @@ final class ObservedTree implements AutoCloseable {
         if (!Files.exists(database)) {
             return; // pmxcfs is about to make another one, as when its node joins a cluster
         }
-        authors.passBegins();
         if (!identity.isInPlace()) {
             identity = FileIdentity.of(database);
             gap = "the database of pmxcfs was replaced";
-        } else if (System.nanoTime() - comparedNanos > COMPARISON_NANOS) {
-            gap = "found by the hourly comparison";
         }
         if (gap != null) {
-            takeOver();
+            compare(gap);
         }
-        for (Commit next = next(); next != null; next = next()) {
-            gap = "several changes at once"; // unless this one is applied
-            if (apply(next)) {
-                gap = null;
-            } else {
-                takeOver();
+        applyAll();
+        if (reader.wasInterrupted()) {
+            compare("changed past pmxcfs");
+        } else if (System.nanoTime() - comparedNanos > COMPARISON_NANOS) {
+            compare("found by the hourly comparison");
+        }
+        applyAll();
+        authors.writers().forgetBefore(drainedNanos);
+    }
+
+    private void applyAll() throws IOException {
+        for (readAhead(); !ahead.isEmpty(); readAhead()) {
+            applyNext();
+            if (gap != null) {
+                compare(gap);
             }
         }
-        authors.passEnds();
+    }
+
+    private void applyNext() throws IOException {
+        gap = "several changes at once"; // unless this one is applied
+        if (apply(ahead.remove())) {
+            gap = null;
+        }
     }
 
     /** Changes from here on may not be seen. */
@@ -116,43 +130,77 @@ final class ObservedTree implements AutoCloseable {
         return append(0, timeMillis, by, mutation);
     }
 
-    private Commit next() throws IOException {
-        readAhead();
-        return ahead.poll();
-    }
-
-    /** Reads all that there is, since pmxcfs overwrites its log. */
+    /** Reads what there is, since pmxcfs overwrites its log. */
     private void readAhead() throws IOException {
-        Commit read = ahead.size() < AHEAD_MAX ? reader.next() : null;
-        while (read != null) {
-            ahead.add(read);
-            read = ahead.size() < AHEAD_MAX ? reader.next() : null;
+        while (ahead.size() < AHEAD_MAX && readOne()) {
+            // It is in the queue.
         }
     }
 
-    /** Makes the tree equal to the database, whose past is not known. */
-    private void takeOver() throws IOException {
-        comparedNanos = System.nanoTime();
-        ahead.clear();
-        while (reader.next() != null) {
-            // The copy has its change.
+    private boolean readOne() throws IOException {
+        long nanos = System.nanoTime();
+        Commit commit = reader.next();
+        if (commit == null) {
+            drainedNanos = nanos;
+            return false;
         }
-        DatabaseReader.copyOfPmxcfs(database, copy);
+        return ahead.add(new Pending(commit, new Arrival(drainedNanos, System.nanoTime())));
+    }
+
+    /**
+     * Makes the tree equal to a copy of the database. Unless there is a gap, the transactions that
+     * lead to the copy are applied first, so that only what has none is taken over.
+     */
+    private void compare(String reason) throws IOException {
+        comparedNanos = System.nanoTime();
+        if (gap != null) {
+            reader.findLog();
+            do {
+                ahead.clear(); // the copy has their changes
+            } while (readOne());
+        }
+        reader.wasInterrupted();
+        try {
+            LiveDatabase.copy(database, copy);
+            takeOver(reason);
+        } catch (IOException | RuntimeException e) {
+            gap = reason;
+            throw e;
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+        gap = null;
+        authors.writers().watchDirectories();
+    }
+
+    private void takeOver(String reason) throws IOException {
         try (DatabaseReader now = DatabaseReader.openEdited(copy)) {
             List<String> leftOut = new ArrayList<>();
             Tree wanted = now.loadEdited(leftOut);
             leftOut.forEach(line -> LOG.warn("{}: {}", database, line));
-            new DatabaseImport(journal, materializer, clock).importTree(wanted, 0, gap);
-            for (Commit next = reader.next(); next != null; next = reader.next()) {
-                ahead.add(next);
-                if (isOf(wanted, next.row(0))) {
-                    ahead.clear(); // they came before the copy was made
+            while (readOne()) {
+                // Some may have come before the copy was made.
+            }
+            for (int i = countUpTo(wanted); i > 0; i--) {
+                if (gap == null) {
+                    applyNext();
+                } else {
+                    ahead.remove();
                 }
             }
-            gap = null;
-        } finally {
-            Files.deleteIfExists(copy);
+            new DatabaseImport(journal, materializer, clock).importTree(wanted, 0, reason);
         }
+    }
+
+    /** How many of the waiting transactions a tree has. */
+    private int countUpTo(Tree wanted) {
+        int count = 0;
+        int seen = 0;
+        for (Pending pending : ahead) {
+            seen++;
+            count = isOf(wanted, pending.commit.row(0)) ? seen : count;
+        }
+        return count;
     }
 
     /** Whether this is the root of a tree. A merge of nodes can return to an earlier version. */
@@ -165,7 +213,8 @@ final class ObservedTree implements AutoCloseable {
     }
 
     /** Whether a transaction is one change, and the tree has it now. */
-    private boolean apply(Commit commit) throws IOException {
+    private boolean apply(Pending pending) throws IOException {
+        Commit commit = pending.commit;
         Transfer.Row root = commit.row(0);
         if (root == null || root.version() != tree().version() + 1) {
             return false;
@@ -189,37 +238,26 @@ final class ObservedTree implements AutoCloseable {
         }
         long now = clock.millis();
         boolean isNow = now / 1000 == root.mtime() || mutation instanceof Mutation.SetMtime;
-        String path = tree().pathOf(changedBy(mutation));
-        Author by = author(root, path == null ? "" : path, mutation);
+        String path = Objects.toString(tree().pathOf(changedBy(mutation)), "");
+        Change change = new Change(root.writer(), root.mtime(), path, mutation, pending.arrival);
+        while (ahead.size() < HURRY_FROM && authors.isAwaited(change)) {
+            readAhead();
+        }
         long time = isNow ? now : root.mtime() * 1000;
-        return append(root.writer(), time, by, mutation).isDone()
-                && (changed == null || isEqual(changed, tree().get(changed.inode())));
+        if (!append(root.writer(), time, authors.of(change), mutation).isDone()) {
+            return false;
+        }
+        if (mutation instanceof Mutation.MakeDirectory) {
+            authors.writers().watchNew(path);
+        } else if (mutation instanceof Mutation.Rename && changed.directory()) {
+            authors.writers().watchDirectories();
+        }
+        return changed == null || isEqual(changed, tree().get(changed.inode()));
     }
 
     /** The file or directory that a mutation changes; null if it does not change any. */
     static Location changedBy(Mutation mutation) {
         return mutation instanceof Mutation.Rename rename ? rename.from() : mutation.at();
-    }
-
-    /** A file that replaces another one is written first, under a name that has a process in it. */
-    private Author author(Transfer.Row root, String path, Mutation mutation) throws IOException {
-        boolean isWritten =
-                mutation instanceof Mutation.Create
-                        || mutation instanceof Mutation.Write
-                        || mutation instanceof Mutation.Truncate;
-        boolean isUnfinished = path.equals(unfinished);
-        if (mutation instanceof Mutation.Rename && isUnfinished) {
-            return unfinishedBy;
-        }
-        while (isWritten && ahead.size() < HURRY_FROM && authors.isAwaited(root.writer(), path)) {
-            readAhead();
-        }
-        Author by = authors.of(root.writer(), root.mtime(), path);
-        if (isWritten && UNFINISHED.matcher(path).matches()) {
-            unfinished = path;
-            unfinishedBy = by;
-        }
-        return by;
     }
 
     private Mutation deletion(Commit commit) {
