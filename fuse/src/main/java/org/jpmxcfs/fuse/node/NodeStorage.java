@@ -121,13 +121,14 @@ final class NodeStorage extends NodePart {
                         Clock.systemUTC(),
                         isExpected ? LOG::debug : notices::accept);
         StartFacts found =
-                recovery.find(
-                        config.nodeName(),
-                        engineOption(),
-                        config.engine() == Engine.LOCAL
-                                ? Conf.NONE
-                                : Conf.ofHost(config.machine().hostConfig()),
-                        member.map(known -> known.identity().clusterName()));
+                recovery.examination()
+                        .find(
+                                config.nodeName(),
+                                engineOption(),
+                                config.engine() == Engine.LOCAL
+                                        ? Conf.NONE
+                                        : Conf.ofHost(config.machine().hostConfig()),
+                                member.map(known -> known.identity().clusterName()));
         Recovery.Opened stored =
                 recovery.open(
                         StartDecision.of(found),

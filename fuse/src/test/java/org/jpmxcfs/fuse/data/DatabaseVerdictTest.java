@@ -70,7 +70,7 @@ class DatabaseVerdictTest {
                         paragraph -> {});
 
         // when
-        StartFacts.Stored stored = recovery.examine();
+        StartFacts.Stored stored = recovery.examination().examine();
 
         // then
         assertEquals(DatabaseVerdict.DAMAGED, stored.database());

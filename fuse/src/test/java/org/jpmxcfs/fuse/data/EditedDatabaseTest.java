@@ -117,7 +117,7 @@ class EditedDatabaseTest {
         Recovery recovery = Recovery.withDefaults(new DataDirectory(dir), line -> {});
 
         // when
-        StartFacts.Conf conf = recovery.storedConf(recovery.examine());
+        StartFacts.Conf conf = recovery.examination().storedConf(recovery.examination().examine());
 
         // then
         assertEquals(Optional.empty(), conf.text());

@@ -41,7 +41,8 @@ record StartedNode(
                 NodeState.isMember(data)
                         ? Optional.of(MarkFile.open(data.mark()))
                         : Optional.empty();
-        StartFacts found = recovery.find(NAME, Engine.AUTO, conf, marks.map(member -> "home"));
+        StartFacts found =
+                recovery.examination().find(NAME, Engine.AUTO, conf, marks.map(member -> "home"));
         Recovery.Opened opened = recovery.open(StartDecision.of(found), conf.content(), marks);
         return new StartedNode(
                 data, opened.journal(), opened.materializer(), opened.afterwards(), told);

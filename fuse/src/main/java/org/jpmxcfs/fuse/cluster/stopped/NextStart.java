@@ -40,13 +40,13 @@ public final class NextStart {
         try {
             copy(data, node, copy);
             Recovery recovery = Recovery.withDefaults(copy, told -> {});
-            StartFacts.Stored stored = recovery.examine();
+            StartFacts.Stored stored = recovery.examination().examine();
             return StartDecision.of(
                     new StartFacts(
                             nodeName,
                             Engine.AUTO,
                             stored,
-                            recovery.storedConf(stored),
+                            recovery.examination().storedConf(stored),
                             Conf.ofHost(hostConfig),
                             node.state() instanceof NodeState.Member
                                     ? Optional.of(ClusterFiles.in(copy).load().clusterName())
