@@ -19,7 +19,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <termios.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -110,6 +112,39 @@ static void lock(struct mount *m, int i) {
     if (mkdir("priv/lock/bench", 0755) != 0 || rmdir("priv/lock/bench") != 0) err(1, "priv/lock/bench");
 }
 
+/* Perl asks each file that it opens whether it is a terminal, where it is at, and what it is. */
+static int opened_by_perl(const char *path, int flags) {
+    struct termios terminal;
+    struct stat status;
+    int file = opened(path, flags);
+    if (ioctl(file, TCGETS, &terminal) == 0 || lseek(file, 0, SEEK_CUR) != 0 || fstat(file, &status) != 0)
+        err(1, "%s", path);
+    return file;
+}
+
+/* The system calls of Proxmox's file_get_contents. */
+static void read_as_perl(struct mount *m, int i) {
+    int file = opened_by_perl(file_name("f", 0), O_RDONLY);
+    (void)m, (void)i;
+    if (read(file, bytes, BUFSIZ) != SMALL || read(file, bytes, BUFSIZ) != 0) err(1, "read");
+    closed(file);
+}
+
+/* The system calls of Proxmox's file_set_contents. */
+static void save_as_perl(struct mount *m, int i) {
+    int file = opened_by_perl("nodes/bench/qemu-server/f.tmp.1", O_WRONLY | O_CREAT | O_EXCL);
+    (void)m;
+    if (write(file, bytes, SMALL) != SMALL) err(1, "write");
+    closed(file);
+    if (rename("nodes/bench/qemu-server/f.tmp.1", file_name("f", i % FILES)) != 0) err(1, "rename");
+}
+
+static void save_under_lock(struct mount *m, int i) {
+    if (mkdir("priv/lock/bench", 0755) != 0) err(1, "priv/lock/bench");
+    save_as_perl(m, i);
+    if (rmdir("priv/lock/bench") != 0) err(1, "priv/lock/bench");
+}
+
 static void write_large(struct mount *m, int i) { (void)m, (void)i, write_file("large", O_CREAT | O_TRUNC, LARGE); }
 
 static void write_in_pieces(struct mount *m, int i) {
@@ -151,12 +186,15 @@ static void find(struct mount *m, int i) {
 }
 
 static const struct operation operations[] = {
+    {"read as Perl does", NULL, read_as_perl, 50, 100, 200, 1},
     {"open + read 512 B, one file", NULL, read_one, 50, 100, 200, 1},
     {"the same, 2,000 files", NULL, read_many, 50, 100, 200, 1},
     {"read of a held descriptor", NULL, read_held, 50, 10, 200, 1},
     {"stat of a missing name", NULL, stat_missing, 50, 50, 200, 1},
     {"ls -l of 2,000", NULL, list_long, 30, 10, 1, 1},
     {"find over 10,000 files", NULL, find, 30, 10, 1, 1},
+    {"save as Perl does", NULL, save_as_perl, 100, 200, 50, 0},
+    {"Perl's save under a lock", NULL, save_under_lock, 100, 100, 50, 0},
     {"overwrite 512 B", NULL, overwrite, 100, 200, 50, 0},
     {"create + write 512 B", NULL, create, 100, 200, 50, 0},
     {"atomic replace 512 B", NULL, replace, 100, 100, 50, 0},

@@ -36,6 +36,7 @@ public final class BlockDevice {
     }
 
     private final Path counters;
+    private Path mountPoint; // null if unknown
 
     /** A device or a partition, such as {@code vda1} or {@code /dev/loop0}. */
     BlockDevice(String device) throws IOException {
@@ -60,7 +61,9 @@ public final class BlockDevice {
         format.add(image.toString());
         run(format);
         run(List.of("mount", "-o", "loop", image.toString(), directory.toString()));
-        return new BlockDevice(Files.getFileStore(directory).name());
+        BlockDevice device = new BlockDevice(Files.getFileStore(directory).name());
+        device.mountPoint = directory;
+        return device;
     }
 
     /** Unmounts a file system; the loop device goes with it. */
@@ -88,6 +91,15 @@ public final class BlockDevice {
                 before = now;
                 sinceNanos = System.nanoTime();
             }
+        }
+    }
+
+    /** As {@link #sync}, where possible without touching a device that is measured beside it. */
+    void flush() throws IOException {
+        if (mountPoint == null) {
+            sync();
+        } else {
+            run(List.of("sync", "--file-system", mountPoint.toString()));
         }
     }
 

@@ -6,12 +6,33 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.Polling;
 
 /** A daemon under measurement, with its mount. */
 record Daemon(Process process, Path mountPoint) implements AutoCloseable {
-    private static final Duration START_WITHIN = Duration.ofMinutes(1);
+    private static final Duration START_WITHIN = Duration.ofMinutes(5);
     private static final long STOP_SECONDS_MAX = 20;
+
+    /** Starts the server that does nothing on processor 0, with a mount in this directory. */
+    static Daemon floor(Path place) throws IOException {
+        Path mountPoint = Files.createDirectories(place.resolve("floor"));
+        Path log = place.resolve("floor.log");
+        Process process =
+                new ProcessBuilder(
+                                "taskset", "-c", "0", "bench/target/floor", mountPoint.toString())
+                        .redirectError(log.toFile())
+                        .start();
+        Daemon floor = new Daemon(process, mountPoint);
+        floor.awaitMount(log);
+        return floor;
+    }
+
+    long appliedIndex() throws IOException {
+        byte[] status = Files.readAllBytes(mountPoint.resolve(MountPoints.STATUS_FILE));
+        return StatusJson.read(status, NodeStatus.class).tree().appliedIndex();
+    }
 
     /** Waits until the mount answers; the daemon writes its messages to {@code log}. */
     void awaitMount(Path log) throws IOException {
@@ -27,8 +48,16 @@ record Daemon(Process process, Path mountPoint) implements AutoCloseable {
     }
 
     static String residentMebibytes(long process) throws IOException {
+        return mebibytes(process, "VmRSS:");
+    }
+
+    String peakMebibytes() throws IOException {
+        return mebibytes(process.pid(), "VmHWM:");
+    }
+
+    private static String mebibytes(long process, String label) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc", "" + process, "status"))) {
-            if (line.startsWith("VmRSS:")) {
+            if (line.startsWith(label)) {
                 long kibibytes = Long.parseLong(line.replaceAll("\\D", ""));
                 return Long.toString(kibibytes >> 10);
             }

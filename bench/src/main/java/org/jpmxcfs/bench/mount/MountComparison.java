@@ -26,6 +26,10 @@ final class MountComparison {
         this.count = count;
     }
 
+    Table table() {
+        return table;
+    }
+
     /**
      * Prints a row for each operation with {@code word} in its name.
      *

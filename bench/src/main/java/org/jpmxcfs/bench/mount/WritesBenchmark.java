@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
 import picocli.CommandLine;
@@ -18,12 +20,15 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "writes",
-        description = "Count what an idle cluster, and edits of guests, write to the disk.",
+        description = {
+            "Count what an idle cluster, and edits of guests, write to the disk.",
+            "At the same time for pmxcfs, whose program JPMXCFS_PEER names."
+        },
         mixinStandardHelpOptions = true,
         footer = {
             "",
             "Examples:",
-            "  bench/run writes --disk=EXT4,XFS --sample=360",
+            "  bench/run writes --disk=EXT4,XFS --sample=360 --rest=60",
             "  bench/run writes --mount=/etc/pve --device=vda1"
         })
 public final class WritesBenchmark implements Callable<Integer> {
@@ -38,6 +43,11 @@ public final class WritesBenchmark implements Callable<Integer> {
 
     @Option(names = "--sample", description = "Seconds of the idle cluster (default: 120).")
     private int sampleSeconds = 120;
+
+    @Option(
+            names = "--rest",
+            description = "Seconds without changes after them that count, too (default: 0).")
+    private int restSeconds;
 
     @Option(
             names = "--sync-window",
@@ -84,9 +94,12 @@ public final class WritesBenchmark implements Callable<Integer> {
             return 0;
         }
         for (BlockDevice.FileSystem disk : disks) {
+            FutureTask<Void> peer = new FutureTask<>(() -> measurePeer(disk));
+            new Thread(peer).start();
             for (String syncWindow : syncWindows) {
                 measure(disk, syncWindow);
             }
+            peer.get();
         }
         return 0;
     }
@@ -106,11 +119,37 @@ public final class WritesBenchmark implements Callable<Integer> {
         }
     }
 
+    private Void measurePeer(BlockDevice.FileSystem disk) throws Exception {
+        if (!Peer.isNamed()) {
+            return null;
+        }
+        try (Scratch scratch = Scratch.make("writes")) {
+            Path data = scratch.directory().resolve("data");
+            BlockDevice loop =
+                    BlockDevice.loop(disk, scratch.directory().resolve("disk.img"), data);
+            try (Peer peer = Peer.startIfNamed(scratch.directory())) {
+                measure(disk.name().toLowerCase(Locale.ROOT) + " pmxcfs", peer.mountPoint(), loop);
+            } finally {
+                BlockDevice.unmount(data);
+            }
+        }
+        return null;
+    }
+
     private void measure(String name, Path point, BlockDevice disk) throws Exception {
         ReplacedFiles files = new ReplacedFiles(point);
         files.createStatusFiles();
         disk.awaitQuiet(5L * sampleSeconds); // a sample of some seconds is rough in any case
-        print(name, "idle cluster", sampleSeconds, disk, () -> files.idleCluster(sampleSeconds));
+        print(
+                name,
+                "idle cluster",
+                sampleSeconds,
+                disk,
+                () -> {
+                    int changes = files.idleCluster(sampleSeconds);
+                    TimeUnit.SECONDS.sleep(restSeconds);
+                    return changes;
+                });
         files.createGuests();
         print(name, "edits", 0, disk, () -> files.edits(edits));
         print(name, "without pause", 0, disk, () -> files.dense(dense));
@@ -120,10 +159,10 @@ public final class WritesBenchmark implements Callable<Integer> {
     private void print(
             String name, String what, int seconds, BlockDevice disk, Callable<Integer> load)
             throws Exception {
-        BlockDevice.sync();
+        disk.flush();
         long before = disk.bytesWritten();
         int changes = load.call();
-        BlockDevice.sync();
+        disk.flush();
         long bytes = disk.bytesWritten() - before;
         table.line(
                 "%-12s %-14s %8d %12d %12.0f %12s",
