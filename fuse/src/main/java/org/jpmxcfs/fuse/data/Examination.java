@@ -88,7 +88,7 @@ public final class Examination {
         fingerprint.discardOrphanedWal();
         DatabaseVerdict database = judge();
         // A first start that was killed may have left a journal without an entry.
-        if (!hasJournal || database == DatabaseVerdict.MISSING && isJournalEmpty()) {
+        if (!hasJournal || (database == DatabaseVerdict.MISSING && isJournalEmpty())) {
             return new Stored(
                     database, StartFacts.Journal.MISSING, data.journal() + " holds no journal");
         }
@@ -162,7 +162,7 @@ public final class Examination {
         }
         byte[] before = written.content(row.inode()).toBytes();
         byte[] after = present.content(row.inode()).toBytes();
-        return Arrays.equals(before, after) || Names.isText(before) && !Names.isText(after);
+        return Arrays.equals(before, after) || (Names.isText(before) && !Names.isText(after));
     }
 
     private Continuation continuation() throws IOException {

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.log.util.UserException;
 
@@ -50,11 +51,18 @@ public record Invitations(SharedFiles files, InstantSource clock) {
     /** Checks the secret of a node. The invitation stays open. */
     void require(String node, byte[] secret, Kind kind) throws IOException {
         Optional<Open> open = find(node);
-        String expected = open.map(Open::secretSha256).orElse("");
-        if (!MessageDigest.isEqual(expected.getBytes(UTF_8), hash(secret).getBytes(UTF_8))) {
-            throw new UserException(
-                    "this token is not good for node %s: it was used already, another one was made since, or it is of another cluster; %s"
-                            .formatted(node, remedy(node)));
+        if (open.isEmpty()) {
+            throw new RefusedException(
+                    "this token is not good for node %s: it has no open invitation, and each works once"
+                            .formatted(node),
+                    remedy(node));
+        }
+        byte[] expected = open.get().secretSha256().getBytes(UTF_8);
+        if (!MessageDigest.isEqual(expected, hash(secret).getBytes(UTF_8))) {
+            throw new RefusedException(
+                    "this token is not good for node %s: it is not that of its newest invitation"
+                            .formatted(node),
+                    remedy(node));
         }
         if (open.get().kind != kind) { // an earlier version does not know what its token says
             throw new UserException(

@@ -170,8 +170,8 @@ class EnrolmentTest {
 
         // when / then
         assertRefused(
-                "this token is not good for node node2: it was used already, another one was made"
-                        + " since, or it is of another cluster; make a new one on a member with"
+                "this token is not good for node node2: it has no open invitation, and each"
+                        + " works once; make a new one on a member with"
                         + " 'jpmxcfs cluster invite node2'",
                 () -> join(token));
     }
@@ -190,7 +190,7 @@ class EnrolmentTest {
                         null);
 
         // when / then
-        assertRefused("not good for node node2", () -> join(wrong));
+        assertRefused("not that of its newest invitation", () -> join(wrong));
         assertRefused(
                 "not good for node node3",
                 () ->

@@ -21,32 +21,19 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
-import org.jpmxcfs.fuse.cluster.membership.Invitations;
-import org.jpmxcfs.fuse.cluster.membership.MemberEnrolment;
 import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
-import org.jpmxcfs.fuse.cluster.membership.Token;
+import org.jpmxcfs.fuse.cluster.membership.PlannedInvitation;
 import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
+import org.jpmxcfs.fuse.cluster.stopped.ForcedNewCluster;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
-import org.jpmxcfs.fuse.data.files.SharedFiles;
-import org.jpmxcfs.fuse.history.OpenPast;
-import org.jpmxcfs.fuse.status.NodeStatus;
-import org.jpmxcfs.fuse.status.OrderStatus;
-import org.jpmxcfs.log.DatedCopy;
-import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
-import org.jpmxcfs.log.model.MutationCodec;
-import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
-import org.jpmxcfs.transport.pki.Certificates;
-import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -181,35 +168,14 @@ public final class ClusterCommand extends CommandGroup {
         @Override
         protected void run() throws IOException {
             NodeNameOption.require(node, "NAME");
-            Kind kind = kinds.wanted();
             LiveMount live = LiveMount.served(mountPoint.path());
-            NodeStatus status = live.status();
-            String host = status.daemon().node();
-            requireOwnEngine(status.order(), host);
-            SharedFiles files = live.files();
-            CorosyncConf conf = new MembershipFile(files).read();
-            MemberEnrolment.requireFreeName(conf, node);
-            MemberEnrolment.requireRoom(conf, kind);
-            if (kind != null) {
-                requireKnown(status.order());
-            }
-            Member here = conf.member(host).orElse(null);
-            if (here == null) {
-                throw new UserException(
-                        "corosync.conf does not name this node, %s: invite on a node that it names"
-                                .formatted(host));
-            }
+            PlannedInvitation invitation =
+                    new PlannedInvitation(live.status(), live.files(), node, kinds.wanted());
             boolean isPrinted = file.equals(STANDARD_OUTPUT);
             if (!isPrinted) {
                 createPrivate(OutputFile.of(file));
             }
-            // As this member shows it; the one in the tree may have been renewed since.
-            byte[] authority =
-                    Certificates.fingerprint(
-                            ClusterFiles.in(live.data()).load().link().authority());
-            byte[] secret = new Invitations(files).open(node, kind, valid);
-            String token =
-                    new Token(node, here.address(), here.port(), authority, secret, kind).toText();
+            String token = invitation.open(valid).toText();
             if (isPrinted) {
                 out.println(token);
             } else {
@@ -224,19 +190,7 @@ public final class ClusterCommand extends CommandGroup {
                                     isPrinted
                                             ? "TOKEN, with the line above as TOKEN"
                                             : "--token-file=FILE, with a copy of " + file));
-            if (kind == Kind.WITNESS && conf.nodes().size() % 2 == 1) {
-                err.println(
-                        "a witness helps only with an even number of nodes, and the cluster has %d"
-                                .formatted(conf.nodes().size()));
-            }
-        }
-
-        private void requireOwnEngine(OrderStatus order, String host) throws UserException {
-            if (order.inCluster().filter(OrderStatus.Cluster::isCorosync).isPresent()) {
-                throw new UserException(
-                        "this cluster uses Corosync, where a node joins without an invitation: run 'pvecm add %s' on %s"
-                                .formatted(host, node));
-            }
+            invitation.warning().ifPresent(err::println);
         }
 
         private static void createPrivate(Path file) throws IOException {
@@ -245,16 +199,6 @@ public final class ClusterCommand extends CommandGroup {
             } catch (FileAlreadyExistsException taken) {
                 throw new UserException(
                         file + " exists already; remove it, or name another", taken);
-            }
-        }
-
-        /** An older member would take it for a node that was removed. */
-        private static void requireKnown(OrderStatus order) throws UserException {
-            Optional<String> older = order.membersOlderThan(MutationCodec.VERSION_WITH_WITNESSES);
-            if (older.isPresent()) {
-                throw new UserException(
-                        "%s: the version there knows no members without a mount; upgrade it first"
-                                .formatted(older.get()));
             }
         }
     }
@@ -399,39 +343,15 @@ public final class ClusterCommand extends CommandGroup {
     }
 
     private void recover(DataDirectory data, YesOption yes) throws IOException {
-        if (!NodeState.isMember(data)) {
-            throw new UserException(
-                    "%s: this node is in no cluster, so there is none to recover; if an earlier recovery was interrupted, run 'jpmxcfs cluster leave --to-local', then 'jpmxcfs cluster create NAME'"
-                            .formatted(data));
-        }
-        ClusterFiles files = ClusterFiles.in(data);
-        ClusterIdentity old = files.load();
-        if (old.kind() != Kind.NODE) {
-            throw new UserException(
-                    "this member cannot serve Proxmox: take its tree to a node with 'jpmxcfs db export', see 'The cluster died' in docs/emergency.md");
-        }
-        files.requireTree();
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
-            warn(old, journal.lastIndex(), OpenPast.finalEntries(journal, data).lastIndex());
-        }
+        ForcedNewCluster forced = ForcedNewCluster.of(data);
+        warn(forced.old(), forced.lastIndex(), forced.committedIndex());
         yes.ask("Continue?");
-        // Without these files the node can no longer take part in the old cluster.
-        Path kept = DatedCopy.nameOf(files.directory(), Instant.now());
-        NodeRecord.change(data, now -> now.leaving(data, kept));
-        LinkIdentity link = old.link();
-        try {
-            Member self =
-                    new Member(link.nodeId(), link.nodeName(), old.address(), old.port(), true);
-            NewCluster.ofStoppedNode(data, self, true, old.clusterName(), err()::println);
-        } catch (IOException e) {
-            throw new UserException(
-                    "%s; remove the cause, rename %s back to %s, and run this again"
-                            .formatted(FailureText.of(e), kept, files.directory().getFileName()),
-                    e);
-        }
+        forced.carryOut(err()::println);
         out().println(
                         "%s is now a new cluster %s of its own; mount it, then invite the other nodes"
-                                .formatted(link.nodeName(), old.clusterName()));
+                                .formatted(
+                                        forced.old().link().nodeName(),
+                                        forced.old().clusterName()));
     }
 
     private void warn(ClusterIdentity old, long last, long committed) {
