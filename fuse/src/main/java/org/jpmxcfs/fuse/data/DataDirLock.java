@@ -175,13 +175,23 @@ public final class DataDirLock implements AutoCloseable {
         }
     }
 
-    /** Where the daemon of a data directory mounts its tree, or answers without a mount. */
+    /**
+     * Where the daemon of a data directory mounts its tree, or answers without a mount. A dead
+     * mount does not count.
+     */
     public static Optional<Path> mountPoint(DataDirectory data) {
-        return note(data).stream()
+        List<String> note = note(data);
+        return note.stream()
                 .skip(1)
                 .map(Path::of)
-                .filter(at -> MountPoints.isMounted(at) || DaemonSockets.hasDaemon(at))
+                .filter(at -> isServed(at, note.get(0)) || DaemonSockets.hasDaemon(at))
                 .findFirst();
+    }
+
+    // The mount is asked only if the process is gone: a daemon that is stuck would not answer.
+    private static boolean isServed(Path mountPoint, String pid) {
+        return MountPoints.isMounted(mountPoint)
+                && (Files.exists(Path.of("/proc", pid, "exe")) || !MountPoints.isDead(mountPoint));
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
@@ -247,10 +248,19 @@ public final class MountPoints {
         }
     }
 
+    /** Whether the daemon of a mount has died; false if it answers, or may yet do so. */
+    public static boolean isDead(Path mountPoint) {
+        try {
+            return !isAnswering(mountPoint);
+        } catch (UserException late) {
+            return false;
+        }
+    }
+
     /** Whether this error means that the mount's daemon has died, also during the request. */
     public static boolean isDisconnection(Throwable refused) {
-        String text = String.valueOf(refused.getMessage());
-        return text.contains("not connected") || text.contains("connection abort");
+        return SystemError.ENOTCONN.isReasonOf(refused)
+                || SystemError.ECONNABORTED.isReasonOf(refused);
     }
 
     /** Checks that a mount would hide no files; a missing directory has none. */

@@ -22,7 +22,7 @@ final class IoErrors {
 
     /** The exception for an operation that writes, and may have found the disk full. */
     static JournalException notWritten(String what, Path directory, IOException e) {
-        return isFull(e) ? full(directory, e) : failed(what, e);
+        return SystemError.isDiskFull(e) ? full(directory, e) : failed(what, e);
     }
 
     static JournalException full(Path directory, IOException e) {
@@ -30,11 +30,5 @@ final class IoErrors {
                 Reason.FULL,
                 "no space left for the journal in " + directory + "; free some on that disk",
                 e);
-    }
-
-    /** Whether the file system had no space; the JDK offers only the text of the system. */
-    static boolean isFull(IOException e) {
-        String text = String.valueOf(e.getMessage());
-        return text.contains("No space left") || text.contains("quota exceeded");
     }
 }

@@ -34,8 +34,6 @@ import org.jpmxcfs.log.FileIdentity;
  */
 final class SegmentFile {
     // <errno.h>
-    private static final int NO_SPACE = 28;
-    private static final int OVER_QUOTA = 122;
 
     // <fcntl.h>. The kernel syncs nothing through a descriptor that is only for reading, and
     // reports success.
@@ -136,9 +134,8 @@ final class SegmentFile {
         void allocate(long offset, long length) throws IOException {
             PosixAPI posix = PosixAPI.posix();
             int error = posix.fallocate(number, 0, offset, length) == 0 ? 0 : posix.lastError();
-            if (error == NO_SPACE || error == OVER_QUOTA) {
-                throw new IOException(
-                        error == NO_SPACE ? "No space left on device" : "Disk quota exceeded");
+            if (error == SystemError.ENOSPC.number() || error == SystemError.EDQUOT.number()) {
+                throw new IOException(posix.strerror(error));
             }
         }
 

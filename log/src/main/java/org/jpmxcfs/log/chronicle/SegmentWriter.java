@@ -120,7 +120,7 @@ final class SegmentWriter {
             try {
                 writtenBytes.add(allocate(position + length, needed));
             } catch (IOException e) {
-                throw IoErrors.isFull(e)
+                throw SystemError.isDiskFull(e)
                         ? IoErrors.full(directory, e)
                         : fail("allocating space", e);
             }
@@ -132,7 +132,7 @@ final class SegmentWriter {
         try {
             return file.allocate(filledTo, needed, SegmentFile.AHEAD_BYTES);
         } catch (IOException e) {
-            if (!IoErrors.isFull(e) || !reserve.release()) {
+            if (!SystemError.isDiskFull(e) || !reserve.release()) {
                 throw e;
             }
             LOG.warn("{}: the disk is full; changes use reserved space for a while", directory);
@@ -211,7 +211,9 @@ final class SegmentWriter {
                     queueDirectory.resolve(path.getFileName()),
                     length + 2 * SLACK_BYTES + RESERVE_BYTES);
         } catch (IOException e) {
-            throw IoErrors.isFull(e) ? IoErrors.full(directory, e) : fail("creating " + path, e);
+            throw SystemError.isDiskFull(e)
+                    ? IoErrors.full(directory, e)
+                    : fail("creating " + path, e);
         }
     }
 

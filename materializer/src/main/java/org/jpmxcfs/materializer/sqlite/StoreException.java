@@ -3,6 +3,7 @@ package org.jpmxcfs.materializer.sqlite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -96,7 +97,7 @@ public final class StoreException extends IOException {
             return told;
         }
         String message = String.valueOf(cause.getMessage());
-        if (message.contains("No space left")) {
+        if (SystemError.isDiskFull(cause)) {
             return full(file, cause);
         }
         String what = cause.getClass().getSimpleName().replace("Exception", "");

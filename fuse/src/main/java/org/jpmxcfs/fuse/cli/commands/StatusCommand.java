@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
@@ -102,7 +103,11 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
         }
         if (mounts.live().isEmpty() && mounts.silent().isEmpty() && mounts.dead().isEmpty()) {
             throw new UserException(
-                    "jpmxcfs is not mounted on this machine; mount it with 'jpmxcfs mount'");
+                    "jpmxcfs is not mounted on this machine; mount it with '%s'"
+                            .formatted(
+                                    ServiceUnit.isInPlaceOfPmxcfs()
+                                            ? "systemctl start jpmxcfs"
+                                            : "jpmxcfs mount"));
         }
         List<Row> rows = new ArrayList<>();
         mounts.live().forEach(mount -> rows.add(Row.of(mount)));

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.data.files.MountedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -262,14 +263,14 @@ public record LiveMount(Path point, NodeStatus status) {
         }
         if (cause instanceof NoSuchFileException) {
             return new UserException(
-                    "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and 'jpmxcfs mount %1$s' adds this one"
-                            .formatted(point),
+                    "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and '%s' adds this one"
+                            .formatted(point, mountCommand(point)),
                     cause);
         }
         if (MountPoints.isDisconnection(cause)) {
             return new UserException(
-                    "%s: the daemon of this mount has died; mount it again with 'jpmxcfs mount %1$s'"
-                            .formatted(point),
+                    "%s: the daemon of this mount has died; mount it again with '%s'"
+                            .formatted(point, mountCommand(point)),
                     cause);
         }
         if (cause instanceof AccessDeniedException) {
@@ -278,6 +279,13 @@ public record LiveMount(Path point, NodeStatus status) {
         return cause instanceof IOException io
                 ? new UserException(FailureText.of(io), io)
                 : new UserException(point + ": " + cause, cause);
+    }
+
+    /** The command that mounts here: 'jpmxcfs mount' would ignore the settings of the service. */
+    private static String mountCommand(Path point) {
+        return point.equals(NodeConfig.Mount.POINT_OF_SYSTEM) && ServiceUnit.isInPlaceOfPmxcfs()
+                ? "systemctl start jpmxcfs"
+                : "jpmxcfs mount " + point;
     }
 
     public static UserException denial(Path point) {
