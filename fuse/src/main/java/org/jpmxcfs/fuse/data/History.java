@@ -1,11 +1,11 @@
 package org.jpmxcfs.fuse.data;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.log.util.DiskSpace;
 
 /**
  * Limits how much of the past the journal keeps.
@@ -58,11 +58,11 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
     }
 
     /** The same with segments that are small beside the free space of a disk. */
-    public History on(DataDirectory data) throws IOException {
+    public History on(DataDirectory data) {
         if (!Files.exists(data.path())) {
             return this;
         }
-        long part = Files.getFileStore(data.path()).getUsableSpace() / SLACK;
+        long part = DiskSpace.freeBytes(data.path()) / SLACK;
         return new History(
                 age, bytes, scarceBytes, Math.min(SEGMENT_BYTES_MAX, Math.max(BYTES_MIN, part)));
     }
@@ -92,8 +92,13 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
     long spaceBytes(JournalStat journal, long totalBytes, long freeBytes) {
         long availableBytes = journal.diskBytes() + freeBytes;
         long tenth = totalBytes / RESERVE_PART;
-        long most = Math.max(0, availableBytes - Math.min(RESERVE_BYTES_MAX, tenth));
+        long most = Math.max(0, availableBytes - reserveBytes(totalBytes));
         return Math.min(most, Math.max(scarceBytes, availableBytes - tenth));
+    }
+
+    /** How much of a disk stays free however small the journal has to become. */
+    static long reserveBytes(long totalBytes) {
+        return Math.min(RESERVE_BYTES_MAX, totalBytes / RESERVE_PART);
     }
 
     /** The most that the journal may take. A disk without space still leaves it two segments. */

@@ -1,11 +1,12 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +17,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
@@ -42,6 +44,11 @@ public final class Retention implements AutoCloseable {
 
     private static final int REPLAY_PART_ENTRIES = 4_096;
 
+    private static final Duration LOSS_REPORTED = Duration.ofDays(1);
+
+    /** History that its limits would have kept was deleted. */
+    private record Loss(Instant time, long firstIndex, long freeBytes) {}
+
     private final History history;
     private final ChronicleJournal journal;
     private final Materializer materializer;
@@ -61,6 +68,7 @@ public final class Retention implements AutoCloseable {
     private boolean isDatabaseBehind; // more can be dropped once it is written
     private String warned = ""; // the last reason that was logged; empty after a drop
     private volatile boolean isBlocked; // by another process that reads the journal
+    private volatile Loss loss; // the last one; null before the first
     private boolean isQuiet; // no segment has begun during the last rest
     private int replayedCount;
     private long replayPartNanos; // when the present part of a replay began
@@ -97,16 +105,19 @@ public final class Retention implements AutoCloseable {
     /** Drops old segments; returns whether it did, so that more may be due. */
     boolean drop() throws IOException {
         JournalStat stat = journal.stat();
-        FileStore disk = Files.getFileStore(stat.directory());
-        long spaceBytes = history.spaceBytes(stat, disk.getTotalSpace(), disk.getUsableSpace());
+        long totalBytes = Files.getFileStore(stat.directory()).getTotalSpace();
+        long freeBytes = DiskSpace.freeBytes(stat.directory());
+        long spaceBytes = history.spaceBytes(stat, totalBytes, freeBytes);
         begunSegments.set(0);
         indexing.segmentsEnded(newest(stat).firstIndex() - 1);
         closedBytes = stat.diskBytes() - newest(stat).diskBytes();
         bytesMax = Math.max(history.bytesMax(spaceBytes), Math.min(bytesMax, closedBytes));
         long nowMillis = steadyClock.isSteadyFor(history.steadyTime()) ? clock.millis() : 0;
         long wanted = history.firstIndexToKeep(stat, nowMillis, spaceBytes);
+        long wantedWithSpace = history.firstIndexToKeep(stat, nowMillis, Long.MAX_VALUE);
         long copyBytes = Files.exists(base) ? Files.size(base) : 0;
-        if (disk.getUsableSpace() < FULL_BYTES + copyBytes) {
+        boolean isFull = freeBytes < FULL_BYTES + copyBytes;
+        if (isFull) {
             wanted = giveUpHistory(stat);
         }
         long unneeded = Math.min(wanted, materializer.flushedIndex() + 1);
@@ -131,6 +142,9 @@ public final class Retention implements AutoCloseable {
         if (drop <= before) {
             return false;
         }
+        if (drop > wantedWithSpace && (isFull || freeBytes < History.reserveBytes(totalBytes))) {
+            noteLoss(drop, freeBytes);
+        }
         journal.dropBefore(neededFrom.applyAsLong(drop));
         indexing.drop(reached);
         // In a cluster, another thread drops them later, once no other node needs them.
@@ -140,6 +154,26 @@ public final class Retention implements AutoCloseable {
         warned = "";
         LOG.info("entries {} to {} of the journal are deleted", before, drop - 1);
         return true;
+    }
+
+    private void noteLoss(long firstIndex, long freeBytes) {
+        if (loss == null || loss.firstIndex() != firstIndex) {
+            loss = new Loss(clock.instant(), firstIndex, freeBytes);
+            LOG.warn(loss());
+        }
+    }
+
+    /** When history was last deleted for lack of space; empty a day after that. Any thread. */
+    public String loss() {
+        Loss last = loss;
+        if (last == null || clock.instant().isAfter(last.time().plus(LOSS_REPORTED))) {
+            return "";
+        }
+        return "the history before entry %d was deleted at %s, as only %d MiB of the disk were free: make room there"
+                .formatted(
+                        last.firstIndex(),
+                        last.time().truncatedTo(ChronoUnit.SECONDS),
+                        last.freeBytes() >> 20);
     }
 
     private static JournalStat.SegmentStat newest(JournalStat stat) {

@@ -271,7 +271,8 @@ final class NodeStorage extends NodePart {
                 NodeStatus.aDay(sync.writtenBytes(), runMillis),
                 sync.failure().orElse(""),
                 audit.trouble(),
-                retention.trouble());
+                retention.trouble(),
+                retention.loss());
     }
 
     NodeStatus.Database databaseStatus(long runMillis) {

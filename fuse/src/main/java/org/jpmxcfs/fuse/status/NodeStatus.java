@@ -108,6 +108,7 @@ public record NodeStatus(
      * @param auditTrouble why the audit trail does not continue; empty while it does
      * @param retentionTrouble which process keeps old entries from being deleted; empty while none
      *     does
+     * @param historyLoss when history was deleted for lack of space; empty a day after that
      */
     public record Journal(
             long firstIndex,
@@ -122,7 +123,8 @@ public record NodeStatus(
             Long writtenADayBytes,
             String lastError,
             String auditTrouble,
-            String retentionTrouble) {}
+            String retentionTrouble,
+            String historyLoss) {}
 
     /**
      * The database.
@@ -211,6 +213,7 @@ public record NodeStatus(
         if (journal != null) {
             add(notes, "the audit trail does not continue: ", journal.auditTrouble);
             add(notes, "old entries cannot be deleted: ", journal.retentionTrouble);
+            add(notes, "", journal.historyLoss);
         }
         add(notes, "", audit == null ? null : audit.trouble);
         add(notes, "", web == null ? null : web.trouble);

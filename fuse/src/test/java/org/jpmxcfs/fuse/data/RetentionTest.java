@@ -28,6 +28,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
@@ -402,7 +403,36 @@ class RetentionTest {
             // then
             assertTrue(retention.drop());
             assertEquals(1, node.journal.stat().segments().size());
+            assertTrue(retention.loss().contains("MiB of the disk were free"), retention.loss());
             node.write("b", 900);
+        } finally {
+            run("umount", "-l", disk.toString());
+        }
+    }
+
+    @Test
+    void shouldKeepTheHistoryWhileRootHasRoomInTheBlocksReservedForIt() throws Exception {
+        Path disk = Files.createDirectory(dataDir.resolve("disk"));
+        String mount =
+                "truncate -s 128M $0.image && mkfs.ext4 -q -m 40 $0.image && mount -o loop $0.image $0";
+        assumeTrue(run("sh", "-c", mount, disk.toString()));
+        try (StoredNode node = StoredNode.open(disk)) {
+            // given
+            node.write("a", 900);
+            node.materializer.flush();
+            History large = new History(Duration.ofDays(30), 1 << 30);
+            Retention retention = retention(node, large, disk, index -> index);
+            // when
+            long shown = Files.getFileStore(disk).getUsableSpace();
+            assertTrue(run("fallocate", "-l", shown + "", disk + "/backup"));
+            // then
+            assertEquals(0, Files.getFileStore(disk).getUsableSpace());
+            assertFalse(retention.drop());
+            assertEquals("", retention.loss());
+            // and when root has no room either
+            long left = DiskSpace.freeBytes(disk) - (6 << 20);
+            assertTrue(run("fallocate", "-l", left + "", disk + "/more"));
+            assertTrue(retention.drop());
         } finally {
             run("umount", "-l", disk.toString());
         }

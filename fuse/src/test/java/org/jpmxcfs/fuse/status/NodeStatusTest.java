@@ -99,7 +99,8 @@ class NodeStatusTest {
                         + "'journal':{'firstIndex':1,'lastIndex':2,'syncedIndex':3,"
                         + "'oldestUnsyncedMillis':4,'longestUnsyncedMillis':5,'syncs':6,"
                         + "'diskBytes':7,'ageSeconds':8,'writtenBytes':9,'writtenADayBytes':10,"
-                        + "'lastError':'','auditTrouble':'','retentionTrouble':''},"
+                        + "'lastError':'','auditTrouble':'','retentionTrouble':'',"
+                        + "'historyLoss':''},"
                         + "'database':{'flushedIndex':1,'lagMillis':2,'pendingBytes':3,"
                         + "'isWhole':true,'flushes':4,'failedFlushes':5,'writtenBytes':6,"
                         + "'writtenADayBytes':7,'lastError':'','mended':''},"
@@ -122,6 +123,12 @@ class NodeStatusTest {
         assertEquals(
                 List.of("old entries cannot be deleted: process 7 reads them"),
                 read("{'journal':{'retentionTrouble':'process 7 reads them'}}").notes());
+    }
+
+    @Test
+    void shouldNoteThatHistoryWasDeleted() throws Exception {
+        assertEquals(
+                List.of("it is gone"), read("{'journal':{'historyLoss':'it is gone'}}").notes());
     }
 
     @Test
@@ -203,7 +210,7 @@ class NodeStatusTest {
                 true,
                 "",
                 new Tree(1, 2, 3, 4, 5, "6"),
-                new Journal(1, 2, 3, 4, 5, 6, 7L, 8L, 9, 10L, "", "", ""),
+                new Journal(1, 2, 3, 4, 5, 6, 7L, 8L, 9, 10L, "", "", "", ""),
                 new Database(1, 2, 3, true, 4, 5, 6, 7L, "", ""),
                 new Ipc("s", 1, 2),
                 null,

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ final class DiskReserve {
     }
 
     private boolean hasRoom() {
-        return file.getParent().toFile().getUsableSpace() >= FREE_BYTES_MIN;
+        return DiskSpace.freeBytes(file.getParent()) >= FREE_BYTES_MIN;
     }
 
     /** Sets aside what the end of a run has freed, on a full disk only a part. */

@@ -21,6 +21,7 @@ import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.chronicle.CompressedSegment.Block;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.MalformedException;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FileTree;
 
 /**
@@ -248,7 +249,7 @@ final class SegmentStore implements SegmentReader.Source {
             throws IOException {
         // Chronicle may have made the file larger than necessary.
         long end = JournalDirectory.closedBytes(found.offset());
-        if (Files.getFileStore(directory).getUsableSpace() < FREE_SPACE_FACTOR * end) {
+        if (DiskSpace.freeBytes(directory) < FREE_SPACE_FACTOR * end) {
             return false;
         }
         Path copy = directory.resolve(JournalDirectory.COMPRESSING);

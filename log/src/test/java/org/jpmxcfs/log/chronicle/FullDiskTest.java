@@ -183,7 +183,7 @@ class FullDiskTest {
                 channel.write(block.clear());
             }
         } catch (IOException full) {
-            assertTrue(IoErrors.isFull(full), full.toString());
+            assertTrue(SystemError.isDiskFull(full), full.toString());
         }
     }
 
