@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.machine.systemd.MountGuard;
+import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.mount.Mount;
 import org.jpmxcfs.fuse.mount.kernel.KernelMount;
@@ -20,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Hands the mount from one daemon to the next when systemd restarts the service, or starts it again
  * after it was killed. Systemd keeps the device open meanwhile, so that clients wait instead of
- * getting errors. Any other stop ends the mount.
+ * getting errors. Any other stop ends the mount, and so does the {@link MountGuard} if the next
+ * daemon is not started in time.
  *
  * <p>A file says what the kernel knows of the mount: {@code mount} if the last process has stopped
  * in good order, and otherwise {@code served-mount}. A descriptor from systemd is always newer than
@@ -126,15 +129,36 @@ final class Handover {
 
     /** Ends a mount, or leaves it to the next process if there is about to be one. */
     void end(Mount mount) {
-        if (!(mount instanceof KernelMount kernel
-                && ServiceNotice.isRestarting()
-                && isPassed(kernel))) {
+        if (!(mount instanceof KernelMount kernel && isNextComing() && isPassed(kernel))) {
             discard();
             mount.close();
         }
     }
 
+    /** Whether systemd restarts the service, and nothing is known to hold that up. */
+    private static boolean isNextComing() {
+        if (!ServiceNotice.isService()) {
+            return false;
+        }
+        try {
+            ServiceJobs jobs = ServiceJobs.list();
+            if (!jobs.isRestart()) {
+                return false;
+            }
+            Optional<String> obstacle = jobs.obstacle();
+            obstacle.ifPresent(reason -> LOG.info("the mount is not handed over: {}", reason));
+            return obstacle.isEmpty();
+        } catch (IOException e) {
+            LOG.warn("the mount is not handed over: {}", FailureText.of(e));
+            return false;
+        }
+    }
+
     private boolean isPassed(KernelMount mount) {
+        if (!mount.isAttached()) {
+            return false; // the guard would not find it
+        }
+        MountGuard.leave();
         try {
             Optional<byte[]> passed = mount.pass();
             if (passed.isPresent()) {

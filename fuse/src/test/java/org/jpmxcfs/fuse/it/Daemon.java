@@ -97,7 +97,8 @@ public final class Daemon implements AutoCloseable {
 
     /** Puts the launcher beside the built application, and returns its path. */
     public static Path installLauncher() throws IOException {
-        for (String script : List.of("jpmxcfs-ask.pl", "jpmxcfs-train.sh", "jpmxcfs")) {
+        for (String script :
+                List.of("jpmxcfs-ask.pl", "jpmxcfs-guard.sh", "jpmxcfs-train.sh", "jpmxcfs")) {
             installScript(MODULE.resolve("bin").resolve(script), launcher().resolveSibling(script));
         }
         return launcher();

@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,9 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 
 /**
  * The service of a single machine is restarted, upgraded and killed under its clients. {@code
@@ -23,6 +27,26 @@ class HandoverIT {
     private static final String RESTART = "sleep 0.3; systemctl restart jpmxcfs";
     private static final String UPGRADE =
             "apt-get install -y --no-install-recommends /shared/newer.deb";
+
+    /** Its stop looks into the mount, as that of each of Proxmox's daemons does. */
+    private static final String LATER_UNIT =
+            """
+            [Unit]
+            After=pve-cluster.service
+            [Service]
+            ExecStart=sleep infinity
+            ExecStop=-sh -c 'until [ -e /run/go ]; do sleep 0.1; done; cp /etc/pve/kept /run/read-by-stop'
+            TimeoutStopSec=infinity
+            """;
+
+    /** Process 1 itself checks the condition. */
+    private static final String LOOKING_UNIT =
+            """
+            [Unit]
+            ConditionPathExists=/etc/pve/missing
+            [Service]
+            ExecStart=true
+            """;
 
     private Path place;
     private Path shared;
@@ -44,14 +68,21 @@ class HandoverIT {
         }
     }
 
-    @Test
-    void shouldServeClientsThroughRestartsOfAMember() throws Exception {
+    @TestFactory
+    Stream<DynamicTest> member() {
+        return Steps.inOrder(
+                dynamicTest("should serve clients through restarts", this::serveAsAMember),
+                dynamicTest(
+                        "should protect no mount whose engine has changed",
+                        this::protectNoMountWhoseEngineHasChanged));
+    }
+
+    private void serveAsAMember() throws Exception {
         system.sh(
                 "echo \"127.0.1.1 $(hostname)\" >/etc/hosts;"
                         + " jpmxcfs cluster create home --address=127.0.1.1;"
                         + " systemctl start jpmxcfs");
         serveThrough(Collections.nCopies(RESTARTS, RESTART));
-        protectNoMountWhoseEngineHasChanged();
     }
 
     /** The new engine notes no changes, and would make some again after a kill. */
@@ -64,17 +95,40 @@ class HandoverIT {
         assertEquals("0\n", system.sh(kept));
     }
 
-    @Test
-    void shouldServeClientsThroughRestartsKillsAndAnUpgradeOfASingleNode() throws Exception {
+    @TestFactory
+    Stream<DynamicTest> singleNode() {
+        return Steps.inOrder(
+                dynamicTest(
+                        "should serve clients through restarts, kills and an upgrade",
+                        this::serveAlone),
+                dynamicTest(
+                        "should mount anew when the kernel ends the mount",
+                        this::mountAnewWhenTheKernelEndsTheMount),
+                dynamicTest(
+                        "should mount anew when another version has served",
+                        this::mountAnewWhenAnotherVersionHasServed),
+                dynamicTest(
+                        "should serve a later unit that is restarted with it",
+                        this::serveALaterUnitUntilItHasStopped),
+                dynamicTest(
+                        "should end the wait of a unit whose stop delays the start after a kill",
+                        this::endTheWaitOfAStopAfterAKill),
+                dynamicTest("should end the wait of systemd itself", this::endTheWaitOfSystemd),
+                dynamicTest(
+                        "should hand nothing over without the guard",
+                        this::handNothingOverWithoutTheGuard),
+                dynamicTest(
+                        "should leave no mount when no start succeeds",
+                        this::leaveNoMountWhenNoStartSucceeds));
+    }
+
+    private void serveAlone() throws Exception {
         NewerPackage.ofTheSameBuild(shared);
         List<String> handovers = new ArrayList<>(Collections.nCopies(RESTARTS, RESTART));
         handovers.addAll(Collections.nCopies(KILLS, HandoverClients.KILL));
         handovers.add(UPGRADE);
         system.sh("systemctl start jpmxcfs");
         serveThrough(handovers);
-        mountAnewWhenTheKernelEndsTheMount();
-        mountAnewWhenAnotherVersionHasServed();
-        endTheMountWhenNoStartSucceeds();
     }
 
     /** As it does when a request has no answer for ten minutes. */
@@ -99,7 +153,99 @@ class HandoverIT {
                         .contains("what is known of it is damaged, or of another version"));
     }
 
-    private void endTheMountWhenNoStartSucceeds() {
+    /** As in {@code systemctl restart pve-cluster pvestatd}. */
+    private void serveALaterUnitUntilItHasStopped() throws IOException {
+        // given
+        Files.writeString(system.file("/etc/systemd/system/later.service"), LATER_UNIT);
+        // Systemd's own signal is ignored, and the test stops the daemon.
+        Path signal = system.file("/etc/systemd/system/jpmxcfs.service.d/signal.conf");
+        Files.createDirectories(signal.getParent());
+        Files.writeString(signal, "[Service]\nKillSignal=SIGCONT\n");
+        system.sh("systemctl enable jpmxcfs; systemctl start later");
+
+        // when: the second job comes after the stop has begun, and before the daemon looks
+        system.sh(
+                """
+                was=$(systemctl show -P MainPID jpmxcfs)
+                systemctl restart --no-block pve-cluster
+                until [ $(systemctl is-active jpmxcfs) = deactivating ]; do sleep 0.1; done
+                systemctl restart --no-block later; kill -TERM $was
+                until systemctl show -P StatusText jpmxcfs | grep later; do sleep 0.1; done
+                exec 3</etc/pve/kept; touch /run/go
+                while [ -d /proc/$was ]; do sleep 0.1; done; cat <&3 >/run/read""");
+
+        // then
+        awaitServing();
+        assertEquals("kept\nkept\n", system.sh("cat /run/read /run/read-by-stop"));
+        assertEquals(0, endedByGuard());
+        Files.delete(signal);
+        system.sh("systemctl daemon-reload");
+    }
+
+    private void endTheWaitOfAStopAfterAKill() {
+        // when
+        killWhileALaterUnitStops();
+        system.sh("touch /run/go");
+
+        // then
+        awaitServing();
+        assertEquals(1, endedByGuard());
+    }
+
+    private void endTheWaitOfSystemd() throws IOException {
+        // given
+        Files.writeString(system.file("/etc/systemd/system/looking.service"), LOOKING_UNIT);
+        system.sh("systemctl daemon-reload");
+        killWhileALaterUnitStops();
+
+        // when
+        system.sh("systemctl start looking");
+
+        // then
+        assertFalse(isMounted());
+        system.sh("touch /run/go");
+        awaitServing();
+        assertEquals(2, endedByGuard());
+    }
+
+    private void handNothingOverWithoutTheGuard() {
+        // when
+        system.sh("systemctl mask --now jpmxcfs-guard; systemctl restart jpmxcfs");
+
+        // then
+        assertTrue(log("jpmxcfs").contains("not handed over: jpmxcfs-guard.service is inactive"));
+        system.sh("systemctl unmask jpmxcfs-guard; systemctl start jpmxcfs-guard");
+        awaitServing();
+    }
+
+    /** Systemd starts no daemon then until {@code /run/go} exists and the unit has an answer. */
+    private void killWhileALaterUnitStops() {
+        system.sh(
+                "systemctl start later; rm /run/go; systemctl stop --no-block later;"
+                        + " was=$(systemctl show -P MainPID jpmxcfs); kill -KILL $was;"
+                        + " while [ -d /proc/$was ]; do sleep 0.1; done");
+    }
+
+    private void awaitServing() {
+        String serving =
+                "[ -z \"$(systemctl list-jobs --no-legend)\" ] && systemctl -q is-active jpmxcfs";
+        Until.holds("the service runs", () -> system.run("sh", "-c", serving).status() == 0);
+        assertEquals("kept\n", system.sh("cat /etc/pve/kept"));
+    }
+
+    private long endedByGuard() {
+        return log("jpmxcfs-guard").lines().filter(line -> line.contains("is ended")).count();
+    }
+
+    private String log(String unit) {
+        return system.sh("journalctl --sync; journalctl -o cat -q -u " + unit);
+    }
+
+    private boolean isMounted() {
+        return system.sh("cat /proc/mounts").contains(" /etc/pve ");
+    }
+
+    private void leaveNoMountWhenNoStartSucceeds() {
         // given
         system.sh(
                 "echo JPMXCFS_OPTIONS=--group=nobody-has-this >/etc/default/jpmxcfs;"
@@ -110,9 +256,16 @@ class HandoverIT {
         system.run("systemctl", "restart", "jpmxcfs");
 
         // then
-        CommandRun read = system.run("timeout", "60", "cat", "/etc/pve/kept");
-        assertTrue(read.err().contains("not connected") || read.err().contains("abort"), read + "");
-        assertEquals("failed", system.run("systemctl", "is-active", "jpmxcfs").out().strip());
+        Until.holds("nothing is mounted", () -> !isMounted());
+        Until.holds("the service has failed", () -> state("jpmxcfs").equals("failed"));
+        Until.holds("the guard has stopped", () -> state("jpmxcfs-guard").equals("inactive"));
+        system.sh("jpmxcfs db backup /root/config.db");
+        CommandRun health = system.run("jpmxcfs", "health");
+        assertTrue(health.out().contains("'systemctl start jpmxcfs'"), health::toString);
+    }
+
+    private String state(String unit) {
+        return system.run("systemctl", "is-active", unit).out().strip();
     }
 
     private void serveThrough(List<String> handovers) throws Exception {

@@ -119,6 +119,11 @@ public final class ServiceCommand extends CommandGroup {
                             + " is not installed: 'jpmxcfs service install' would install it");
         }
         stop(root, ServiceUnit.NAME);
+        Systemctl systemctl = new Systemctl(root);
+        if (systemctl.isRunning()) {
+            // It detaches a dead mount before it ends. An older installation has none.
+            systemctl.run("stop", ServiceUnit.GUARD);
+        }
         new BareDirectory(root).release();
         new Diversion(root).undo();
         delete(root, ServiceUnit.NAME); // last, so that an interrupted command can be run again

@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.machine.systemd.ServiceJobs;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.node.Mounted;
 
@@ -41,6 +42,7 @@ final class StopOnSignal implements AutoCloseable {
         if (ended) {
             return;
         }
+        ServiceJobs.awaitLaterUnits();
         ServiceNotice.stopping();
         try {
             Mounted mounted = running.get(START_SECONDS_MAX, TimeUnit.SECONDS);

@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.slf4j.Logger;
@@ -29,6 +31,16 @@ public final class ServiceNotice {
         send("READY=1\nSTATUS=" + status + "\n");
     }
 
+    /** The daemon delays its stop, which may take this long from now on. */
+    static void stopDelayed(String reason, Duration limit) {
+        send(
+                "EXTEND_TIMEOUT_USEC="
+                        + TimeUnit.MICROSECONDS.convert(limit)
+                        + "\nSTATUS="
+                        + reason
+                        + "\n");
+    }
+
     /** The daemon begins to stop. */
     public static void stopping() {
         send("STOPPING=1\nSTATUS=storing everything\n");
@@ -46,21 +58,6 @@ public final class ServiceNotice {
             return groups.anyMatch(group -> group.endsWith("/" + ServiceUnit.NAME));
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("{}: cannot be read: {}", CONTROL_GROUPS, e.toString());
-            return false;
-        }
-    }
-
-    /** Whether systemd is stopping the service in order to start it again. */
-    public static boolean isRestarting() {
-        if (!isService()) {
-            return false;
-        }
-        try {
-            ProgramRun jobs =
-                    new Systemctl(Path.of("/")).run("list-jobs", "--no-legend", ServiceUnit.NAME);
-            return jobs.text().contains(ServiceUnit.NAME + " restart ");
-        } catch (IOException e) {
-            LOG.warn("it is unknown whether the service is restarted: {}", e.getMessage());
             return false;
         }
     }

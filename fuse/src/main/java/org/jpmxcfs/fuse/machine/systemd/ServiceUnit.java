@@ -26,11 +26,15 @@ public final class ServiceUnit {
     /** The name of the unit that observes pmxcfs. */
     public static final String OBSERVER = "jpmxcfs-observe.service";
 
+    /** The name of the unit that ends a mount without a daemon; it comes with {@link #NAME}. */
+    public static final String GUARD = "jpmxcfs-guard.service";
+
     /** The name by which Proxmox's own units ask for it. */
     public static final String ALIAS = "pve-cluster.service";
 
     private static final String PROGRAM = "/usr/bin/jpmxcfs";
     private static final Path PACKAGED_PROGRAM = Path.of("/usr/share/jpmxcfs");
+    private static final String GUARD_SCRIPT = "jpmxcfs-guard.sh"; // beside the launcher
     private static final String MODE = "rw-r--r--";
     private static final List<String> PARTS =
             List.of("jpmxcfs.jar", "build-id", "version", "lib", "native");
@@ -79,12 +83,20 @@ public final class ServiceUnit {
             return Path.of(PROGRAM);
         }
         Path program = copy(application, launcher);
+        if (name.equals(NAME)) {
+            replace(
+                    written.resolveSibling(GUARD),
+                    text(GUARD, program).getBytes(StandardCharsets.UTF_8));
+        }
         replace(written, text(name, program).getBytes(StandardCharsets.UTF_8));
         return program;
     }
 
     /** Deletes the unit, and also the copy unless the other unit uses it. */
     public void delete() throws IOException {
+        if (name.equals(NAME)) {
+            Files.deleteIfExists(written.resolveSibling(GUARD));
+        }
         Files.deleteIfExists(written);
         if (Files.notExists(written.resolveSibling(name.equals(NAME) ? OBSERVER : NAME))) {
             FileTree.delete(copy);
@@ -126,9 +138,11 @@ public final class ServiceUnit {
 
     /** The text of a unit that starts this program. */
     static String text(String name, Path program) throws IOException {
+        Path guard = PACKAGED_PROGRAM.resolve("bin").resolve(GUARD_SCRIPT);
         try (InputStream unit = ServiceUnit.class.getResourceAsStream(name)) {
             String text = new String(unit.readAllBytes(), StandardCharsets.UTF_8);
-            return text.replace("ExecStart=" + PROGRAM, "ExecStart=" + quoted(program));
+            return text.replace(guard.toString(), quoted(program.resolveSibling(GUARD_SCRIPT)))
+                    .replace("ExecStart=" + PROGRAM, "ExecStart=" + quoted(program));
         }
     }
 

@@ -204,6 +204,11 @@ public final class KernelMount implements Mount {
         }
     }
 
+    /** Whether it is still at its mount point. */
+    public boolean isAttached() {
+        return own.isThere();
+    }
+
     /** The descriptor of the device. */
     public int descriptor() {
         return device.descriptor();

@@ -61,6 +61,10 @@ class ServiceUnitTest {
         Path file = root.resolve("etc/systemd/system/jpmxcfs.service");
         assertEquals(Optional.of(file), unit.file());
         assertTrue(Files.readString(file).contains("ExecStart=\"" + program + "\" mount"));
+        Path guard = copy.resolve("bin/jpmxcfs-guard.sh");
+        Path guardUnit = file.resolveSibling(ServiceUnit.GUARD);
+        assertTrue(Files.exists(guard));
+        assertTrue(Files.readString(guardUnit).contains("bash \"" + guard + "\" /etc/pve"));
 
         // and
         unit.write(built, built.resolve("launcher"));
@@ -70,6 +74,7 @@ class ServiceUnitTest {
         unit.delete();
         assertEquals(Optional.empty(), unit.file());
         assertTrue(Files.notExists(copy));
+        assertTrue(Files.notExists(guardUnit));
     }
 
     @Test
@@ -117,6 +122,7 @@ class ServiceUnitTest {
         Files.writeString(built.resolve("build-id"), jar);
         Files.writeString(built.resolve("version"), jar);
         Files.writeString(built.resolve("launcher"), "#!/bin/sh");
+        Files.writeString(built.resolve("jpmxcfs-guard.sh"), "");
         return built;
     }
 }

@@ -1,0 +1,37 @@
+package org.jpmxcfs.fuse.machine.systemd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ServiceJobsTest {
+    private static final ServiceJobs JOBS =
+            ServiceJobs.of(
+                    """
+                    98  jpmxcfs.service    restart running
+                    171 pvedaemon.service  reload  waiting
+                    172 pvestatd.service   restart running
+                    173 pve-ha-lrm.service stop    running
+                    174 session-4.scope    stop    running""");
+
+    @Test
+    void shouldTellARestartFromAStop() {
+        assertTrue(JOBS.isRestart());
+        assertFalse(ServiceJobs.of("98 jpmxcfs.service stop running").isRestart());
+        assertFalse(ServiceJobs.of("98 my-jpmxcfs.service restart running").isRestart());
+        assertFalse(ServiceJobs.of("").isRestart());
+    }
+
+    @Test
+    void shouldFindOnlyStopsThatDelayTheStart() {
+        assertEquals(
+                Optional.empty(), JOBS.firstStopping(List.of("cron.service", "pvedaemon.service")));
+        for (String unit : List.of("pvestatd.service", "pve-ha-lrm.service")) {
+            assertEquals(Optional.of(unit), JOBS.firstStopping(List.of("cron.service", unit)));
+        }
+    }
+}
