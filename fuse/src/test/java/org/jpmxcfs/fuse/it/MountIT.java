@@ -14,12 +14,15 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.it.cluster.Writes;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.transport.ipc.RunningProcess;
@@ -154,8 +157,12 @@ class MountIT {
         daemon.start();
         Files.writeString(daemon.mount("file"), "kept");
         writeOddFile();
+        DataDirectory data = new DataDirectory(daemon.data());
+        assertEquals(Optional.of(daemon.mount()), DataDirLock.mountPoint(data));
         daemon.kill();
         assertTrue(daemon.isMounted());
+        // So commands that need no daemon work on the data directory.
+        assertEquals(Optional.empty(), DataDirLock.mountPoint(data));
         CommandRun status = daemon.run("status", daemon.mount().toString());
         CommandRun all = daemon.run("status");
 
