@@ -3,11 +3,12 @@
 # If no daemon takes the command in time, the launcher runs it in Java, which also explains each failure.
 # Only modules of perl-base may be used: every Debian has it, but not JSON::PP or MIME::Base64.
 use strict;
-use Socket qw(AF_UNIX SOCK_STREAM pack_sockaddr_un);
 
 my $SOCKETS = '/run/jpmxcfs';
 my $SECONDS_MAX = 2;    # a little more than the daemon gives a command
-my $TIOCGWINSZ = 0x5413;
+
+# Constants of Linux. The module Socket would take three times as long to load as Perl to start.
+my ($AF_UNIX, $SOCK_STREAM, $TIOCGWINSZ) = (1, 1, 0x5413);
 
 my ($launcher, $build, @words) = @ARGV;
 my $directory = readlink('/proc/self/cwd') // '/';
@@ -44,8 +45,8 @@ sub connect_to_daemon {
         push @points, sort keys %sockets;
     }
     for my $point (grep { $sockets{$_} } @points) {
-        socket(my $daemon, AF_UNIX, SOCK_STREAM, 0) or last;
-        return ($daemon, $point) if connect($daemon, pack_sockaddr_un($sockets{$point}));
+        socket(my $daemon, $AF_UNIX, $SOCK_STREAM, 0) or last;
+        return ($daemon, $point) if connect($daemon, pack('S Z*', $AF_UNIX, $sockets{$point}));
     }
     die "no daemon\n";
 }

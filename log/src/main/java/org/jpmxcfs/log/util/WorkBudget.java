@@ -13,7 +13,7 @@ public final class WorkBudget implements AutoCloseable {
     private static final ThreadLocal<WorkBudget> CURRENT = new ThreadLocal<>();
 
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-    private final long startBytes = threads.getCurrentThreadAllocatedBytes();
+    private long uncountedBytes = threads.getCurrentThreadAllocatedBytes();
     private final long deadlineNanos;
     private final long bytesMax;
     private String excess = ""; // kept, since the work may catch the exception
@@ -62,13 +62,18 @@ public final class WorkBudget implements AutoCloseable {
         }
     }
 
-    /** Runs work in which {@link #check} does nothing; its cost counts afterwards. */
+    /** Runs work in which {@link #check} does nothing; its time counts, its memory does not. */
     public static <T> T unchecked(Work<T> work) throws IOException {
         WorkBudget budget = CURRENT.get();
+        if (budget == null) {
+            return work.run();
+        }
+        long countedBytes = budget.allocatedBytes();
         CURRENT.remove();
         try {
             return work.run();
         } finally {
+            budget.uncountedBytes += budget.allocatedBytes() - countedBytes;
             CURRENT.set(budget);
         }
     }
@@ -91,7 +96,7 @@ public final class WorkBudget implements AutoCloseable {
 
     /** What the thread has allocated since the beginning. Only it may ask. */
     public long allocatedBytes() {
-        return threads.getCurrentThreadAllocatedBytes() - startBytes;
+        return threads.getCurrentThreadAllocatedBytes() - uncountedBytes;
     }
 
     @Override

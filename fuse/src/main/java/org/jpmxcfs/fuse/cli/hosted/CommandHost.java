@@ -122,10 +122,9 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
     }
 
     private Request.Output run(Request.Run request, long deadlineNanos) throws Exception {
-        if (allowance.available(System.nanoTime()) < limits.bytes()) {
-            throw new HostedRun.Declined("earlier commands have used up their share of the daemon");
-        }
-        WorkBudget budget = WorkBudget.begin(deadlineNanos, Math.min(limits.bytes(), spareBytes()));
+        long allowedBytes =
+                Math.max(0, Math.min(allowance.available(System.nanoTime()), spareBytes()));
+        WorkBudget budget = WorkBudget.begin(deadlineNanos, Math.min(limits.bytes(), allowedBytes));
         try (budget;
                 HostedRun run = HostedRun.begin(request, node)) {
             WorkBudget.check(); // it may have waited too long

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 /** What the daemon runs, and how it protects itself, with a command that does as the test says. */
 class CommandHostTest {
     private static final long MIB = 1 << 20;
-    private static final NodeView NODE =
+    private final NodeView node =
             new NodeView(
                     Path.of("/mnt/pve"),
                     true,
@@ -178,12 +178,24 @@ class CommandHostTest {
 
     @Test
     void shouldLeaveALoopOfLargeCommandsToProcessesOfTheirOwn() throws IOException {
-        limits = new CommandHost.Limits(Duration.ofMinutes(5), 64 * MIB, 90 * MIB, 0);
-        body = command -> allocate(30);
+        limits = new CommandHost.Limits(Duration.ofMinutes(5), 64 * MIB, 70 * MIB, 0);
+        body = command -> allocate(40);
 
         run();
 
-        assertRefused("their share");
+        assertRefused("it needs more than");
+    }
+
+    @Test
+    void shouldNeitherEndNorCountTheWorkOfTheDaemonItself() throws IOException {
+        node.handlers().carryOut(Request.Flush.class, request -> allocate(70));
+        body =
+                command -> {
+                    HostedRun.current().orElseThrow().ask(new Request.Flush());
+                    allocate(1);
+                };
+
+        assertEquals(0, run().exitStatus());
     }
 
     @Test
@@ -218,7 +230,7 @@ class CommandHostTest {
         if (host == null) {
             CommandHost.Program program =
                     (out, err, words) -> new CommandLine(new Example()).setOut(out).setErr(err);
-            host = new CommandHost(program, NODE, limits);
+            host = new CommandHost(program, node, limits);
         }
         return host;
     }
