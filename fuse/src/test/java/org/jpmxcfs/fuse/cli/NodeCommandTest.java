@@ -347,6 +347,27 @@ class NodeCommandTest {
     }
 
     @Test
+    void shouldUnpackAlsoWithTheOptionsThatScriptsAlwaysGive() throws Exception {
+        change(old, GUEST, "memory: 1024");
+        backUpEncrypted();
+        Path into = dir.resolve("unpacked");
+
+        CommandRun run =
+                run(
+                        with(
+                                key,
+                                "node",
+                                "restore",
+                                archive + "",
+                                "--into=" + into,
+                                "--yes",
+                                "--json"));
+
+        assertTrue(requireSuccess(run).out().contains("\"into\" : \"" + into), run::toString);
+        assertTrue(Files.isDirectory(into));
+    }
+
+    @Test
     void shouldRefuseWhatIsNoWholeArchiveAndChangeNothing() throws Exception {
         // given
         change(old, GUEST, "memory: 1024");

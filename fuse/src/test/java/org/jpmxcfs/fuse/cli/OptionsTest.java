@@ -31,7 +31,7 @@ class OptionsTest {
         "history --fast-export, --since --exclude --with-private --all --data-dir",
         "try --status, --json --mount",
         "try --cancel, --json --mount",
-        "node restore none.cms --into=none, --key --passphrase-file"
+        "node restore none.cms --into=none, --key --passphrase-file --yes --json"
     })
     void shouldRefuseWhatHasNoEffectBesideAnotherOption(String command, String useful) {
         List<String> words = List.of(command.split(" "));

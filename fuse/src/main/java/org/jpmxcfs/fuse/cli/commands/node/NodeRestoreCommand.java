@@ -109,7 +109,7 @@ final class NodeRestoreCommand extends PrintingCommand {
     @Override
     protected void run() throws IOException {
         if (into != null) {
-            requireAlone("--into", "--key", "--passphrase-file");
+            requireAlone("--into", "--key", "--passphrase-file", "--yes", "--json");
             unpack(OutputFile.outside(into));
             return;
         }
@@ -144,8 +144,13 @@ final class NodeRestoreCommand extends PrintingCommand {
             reader.copyTo(content.path());
             DurableFiles.move(content.path(), target);
         }
-        out.printf("%s: unpacked; to look into the tree:%n", target)
-                .printf("  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%s%n", target);
+        if (options.json.isWanted()) {
+            Facts.printJson(Facts.object().put("into", target.toString()), out);
+        }
+        options.messages()
+                .printf("%s: unpacked; to look into the tree:%n", target)
+                .printf("  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%s%n", target)
+                .flush();
     }
 
     private Set<Part> wantedParts() {
