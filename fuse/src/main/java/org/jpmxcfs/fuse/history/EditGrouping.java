@@ -129,7 +129,7 @@ public final class EditGrouping {
     }
 
     /** Whether there is no pause between two steps. A clock may have been set back meanwhile. */
-    static boolean isTogether(long oneMillis, long otherMillis) {
+    public static boolean isTogether(long oneMillis, long otherMillis) {
         return Math.abs(otherMillis - oneMillis) <= PAUSE_MILLIS_MAX;
     }
 

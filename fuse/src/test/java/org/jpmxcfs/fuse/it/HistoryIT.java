@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -254,6 +256,52 @@ class HistoryIT {
         assertFalse(isThereAfterDryRun);
         assertEquals(object.formatted(true), done.out());
         assertEquals("dir: local\n", Files.readString(daemon.mount("storage.cfg")));
+    }
+
+    /** Another version, or a longer history, has made other commits of the same entries. */
+    @Test
+    void shouldContinueTheExportOfTheRepositoryThatItIsPipedInto() throws Exception {
+        // given
+        Path mirror = daemon.beside("mirror.git");
+        Files.writeString(daemon.mount("mirrored.cfg"), "one\n");
+        long first = lastIndex();
+        long seconds = Files.getLastModifiedTime(daemon.mount("mirrored.cfg")).toMillis() / 1_000;
+        String old =
+                """
+                commit refs/heads/main
+                committer root <root@node1> %d +0000
+                data <<END
+                Change 2 files
+
+                Entries: 1-%d
+                END
+                M 100644 inline pve-www.key
+                data 0
+                """
+                        .formatted(seconds, first);
+        String script = "git init -q --bare $0 && printf %s \"$1\" | git -C $0 fast-import --quiet";
+        CommandRun.of("sh", "-c", script, mirror.toString(), old).requireSuccess();
+        Files.writeString(daemon.mount("domains.cfg"), "openid: a\n\tclient-key Secret\n");
+
+        // when
+        String export = "$0 history --fast-export --data-dir=$1 | git -C $2 fast-import --quiet";
+        String launcher = Daemon.installLauncher().toString();
+        List<String> said = new ArrayList<>();
+        Polling.await(
+                CommandRun.LIMIT,
+                () -> {
+                    String data = daemon.data().toString();
+                    CommandRun run =
+                            CommandRun.of("sh", "-c", export, launcher, data, mirror.toString());
+                    said.add(run.requireSuccess().err());
+                    return !run.err().contains("0 commits up to");
+                });
+
+        // then
+        String log = CommandRun.of("git", "-C", mirror.toString(), "log", "-p", "main").out();
+        assertTrue(log.contains("Change 2 files"), log);
+        assertTrue(log.contains("client-key **********"), log);
+        assertTrue(said.get(0).contains("has left the secret pve-www.key"), said::toString);
     }
 
     private void newMachineWith(Path database) throws IOException {

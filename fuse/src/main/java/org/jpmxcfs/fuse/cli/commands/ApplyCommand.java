@@ -5,13 +5,13 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jpmxcfs.fuse.cli.options.BaselineOptions;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -23,13 +23,12 @@ import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.RestorationPlan;
-import org.jpmxcfs.fuse.history.baseline.BaselineDirectory;
-import org.jpmxcfs.fuse.history.baseline.BaselineScope;
+import org.jpmxcfs.fuse.history.baseline.DirectoryMerge;
 import org.jpmxcfs.fuse.history.baseline.Drift;
-import org.jpmxcfs.fuse.history.baseline.GitCheckout;
 import org.jpmxcfs.fuse.history.trial.Trial;
 import org.jpmxcfs.fuse.proxmox.ConfigCheck;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
@@ -42,9 +41,9 @@ import picocli.CommandLine.Option;
         description = {
             "Make the tree equal to a directory, such as a git checkout.",
             "Shows what would change and asks before it writes. Files that the directory lacks"
-                    + " are kept unless --prune is given. In a checkout of 'jpmxcfs pull', only what"
-                    + " was changed there since is written; where the tree has changed the same"
-                    + " file, nothing is."
+                    + " are kept unless --prune is given. A checkout of 'jpmxcfs pull', or a clone"
+                    + " of one, is merged: only what was changed there is written, and nothing if"
+                    + " the tree has changed the same file. Masked secrets keep their values."
         },
         footer = {
             "  jpmxcfs apply /root/pve --dry-run",
@@ -87,17 +86,15 @@ public final class ApplyCommand extends PrintingCommand {
     protected void run() throws IOException {
         LiveMount mount = baseline.mount();
         SharedFiles tree = mount.files();
-        BaselineScope scope = baseline.scope();
-        BaselineDirectory directory = baseline.read(scope, mount);
-        Drift drift = Drift.between(tree, directory, scope);
-        Optional<GitCheckout> checkout = baseline.checkout();
-        if (checkout.isPresent() && !isOverwriting) {
-            drift = changedThere(checkout.get(), drift, directory);
-        }
+        DirectoryMerge merge = baseline.compare(tree, isOverwriting, this::note);
+        Drift drift = merge.toWrite();
         RestorationPlan plan = drift.plan(tree, isPruning);
-        show(directory, drift);
+        show(drift);
         if (plan.actions().isEmpty()) {
             note("nothing to write");
+            if (!isDry) {
+                recordUnwritten(merge);
+            }
             return;
         }
         warn(tree, drift);
@@ -121,32 +118,16 @@ public final class ApplyCommand extends PrintingCommand {
             people.println(TryCommand.beginningText(begun));
             people.flush();
         }
-        carryOut(plan);
-        if (checkout.isPresent() && trial == null) {
-            checkout.get().noteCommon(drift.files(), isPruning);
-        }
+        carryOut(plan, merge);
     }
 
-    /** The files that only the checkout has changed. Fails if both have changed one. */
-    private Drift changedThere(GitCheckout checkout, Drift drift, BaselineDirectory directory)
-            throws IOException {
-        Map<FileDifference, GitCheckout.Side> sides = checkout.sides(drift.files(), directory);
-        List<String> both = new ArrayList<>();
-        List<FileDifference> wanted = new ArrayList<>();
-        for (FileDifference file : drift.files()) {
-            String path = Printable.path(file.pathBefore());
-            switch (sides.get(file)) {
-                case DIRECTORY -> wanted.add(file);
-                case TREE -> note(path + " has changed in the tree only, and stays");
-                case BOTH -> both.add(path);
-            }
+    /** The tree may have a change of the checkout already, and then a revert must still win. */
+    private void recordUnwritten(DirectoryMerge merge) {
+        try {
+            merge.record(Set.of(), System.currentTimeMillis());
+        } catch (IOException readOnly) {
+            note("the merge is not recorded in the tree: " + FailureText.of(readOnly));
         }
-        if (!both.isEmpty()) {
-            throw new UserException(
-                    "nothing was written, as both the tree and the directory have changed %s: merge them with 'jpmxcfs pull DIR', or write the directory's with --overwrite"
-                            .formatted(String.join(", ", both)));
-        }
-        return new Drift(wanted);
     }
 
     /** Where people read; programs get JSON from standard output. */
@@ -154,17 +135,16 @@ public final class ApplyCommand extends PrintingCommand {
         return json.isWanted() ? err : out;
     }
 
-    private void show(BaselineDirectory directory, Drift drift) {
+    private void show(Drift drift) {
         PrintWriter people = textOutput();
         Terminal terminal = Terminal.ofOutput();
-        directory.skipped().forEach(line -> note(line));
         for (FileDifference file : drift.files()) {
             String path = Printable.path(file.pathBefore());
             if (file.after() == null && !isPruning) {
                 note(path + " is not in the directory: kept without --prune");
                 continue;
             }
-            file.unified().forEach(line -> people.println(terminal.diffLine(line)));
+            file.masked().unified().forEach(line -> people.println(terminal.diffLine(line)));
             if (hasCarriageReturns(file.after()) && !hasCarriageReturns(file.before())) {
                 note(path + " has Windows line ends, which Proxmox's tools may not accept");
             }
@@ -205,15 +185,21 @@ public final class ApplyCommand extends PrintingCommand {
                 .toList();
     }
 
-    private void carryOut(RestorationPlan plan) throws UserException {
+    private void carryOut(RestorationPlan plan, DirectoryMerge merge) throws IOException {
         int failed = 0;
+        Set<String> written = new TreeSet<>();
         for (RestorationPlan.Action action : plan.actions()) {
             Optional<String> trouble = plan.carryOut(action);
             report(action, trouble.isEmpty(), trouble.orElse(null));
             if (trouble.isPresent()) {
                 failed++;
                 note(Printable.path(action.path()) + ": " + trouble.get());
+            } else if (action.kind() != RestorationPlan.Kind.MAKE_DIRECTORY) {
+                written.add(action.path());
             }
+        }
+        if (!written.isEmpty()) {
+            merge.record(written, System.currentTimeMillis());
         }
         int count = plan.actions().size();
         if (failed > 0) {

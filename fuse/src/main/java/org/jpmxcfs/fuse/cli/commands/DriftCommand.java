@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.BaselineOptions;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
@@ -20,11 +19,10 @@ import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PathChangeJson;
-import org.jpmxcfs.fuse.history.baseline.BaselineDirectory;
-import org.jpmxcfs.fuse.history.baseline.BaselineScope;
 import org.jpmxcfs.fuse.history.baseline.Deviation;
+import org.jpmxcfs.fuse.history.baseline.DirectoryMerge;
+import org.jpmxcfs.fuse.history.baseline.DirectoryMerge.Side;
 import org.jpmxcfs.fuse.history.baseline.Drift;
-import org.jpmxcfs.fuse.history.baseline.GitCheckout;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.PathChange;
 import picocli.CommandLine.Command;
@@ -46,21 +44,14 @@ public final class DriftCommand extends PrintingCommand {
 
     private static final String UNKNOWN = AuthorText.UNKNOWN;
 
-    private Map<FileDifference, GitCheckout.Side> sides = Map.of(); // empty if that is unknown
+    private DirectoryMerge merge;
     private final AuthorText authors = new AuthorText();
 
     @Override
     protected void run() throws IOException {
         LiveMount mount = baseline.mount();
-        BaselineScope scope = baseline.scope();
-        BaselineDirectory directory = baseline.read(scope, mount);
-        directory.skipped().forEach(line -> note(line));
-        Drift drift = Drift.between(mount.files(), directory, scope);
-        List<Deviation> deviations = deviations(drift, mount);
-        Optional<GitCheckout> checkout = baseline.checkout();
-        if (checkout.isPresent()) {
-            sides = checkout.get().sides(drift.files(), directory);
-        }
+        merge = baseline.compare(mount.files(), false, this::note);
+        List<Deviation> deviations = deviations(merge.drift(), mount);
         if (json.isWanted()) {
             deviations.forEach(one -> out.println(object(one)));
         } else if (!deviations.isEmpty()) {
@@ -79,7 +70,12 @@ public final class DriftCommand extends PrintingCommand {
         try (OpenPast past = OpenPast.of(DataDirOption.requireJournal(mount.data()));
                 ProgressLine progress = reading()) {
             for (FileDifference file : drift.files()) {
-                deviations.add(Deviation.of(file, past, progress));
+                // No change of the tree is the cause of an edit in the directory.
+                boolean isOfDirectory = merge.sideOf(file).equals(Optional.of(Side.DIRECTORY));
+                deviations.add(
+                        isOfDirectory
+                                ? new Deviation(file, null, null)
+                                : Deviation.of(file, past, progress));
             }
         }
         return deviations;
@@ -89,11 +85,10 @@ public final class DriftCommand extends PrintingCommand {
         TextTable table = new TextTable("DIFFERS", "CHANGED IN", "SINCE", "BY", "NODE", "FILE");
         for (Deviation one : deviations) {
             PathChange since = one.since();
-            GitCheckout.Side side = sides.get(one.file());
             table.add(
                     List.of(
                             word(one),
-                            side == null ? UNKNOWN : side.word(),
+                            merge.sideOf(one.file()).map(Side::word).orElse(UNKNOWN),
                             since == null ? UNKNOWN : Facts.timeOfMillis(since.timeMillis()),
                             since == null ? UNKNOWN : authors.of(since.by()),
                             since == null ? UNKNOWN : one.nodes().of(since.origin()),
@@ -107,9 +102,7 @@ public final class DriftCommand extends PrintingCommand {
                 Facts.object()
                         .put("path", Names.toText(one.file().pathBefore()))
                         .put("differs", word(one));
-        if (sides.containsKey(one.file())) {
-            object.put("changedIn", sides.get(one.file()).word());
-        }
+        merge.sideOf(one.file()).ifPresent(side -> object.put("changedIn", side.word()));
         return object.set(
                 "since", one.since() == null ? null : PathChangeJson.of(one.since(), one.nodes()));
     }

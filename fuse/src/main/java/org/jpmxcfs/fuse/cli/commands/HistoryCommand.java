@@ -18,7 +18,6 @@ import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.ChangeOptions;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
-import org.jpmxcfs.fuse.cli.options.PathGlob;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -33,14 +32,17 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.EditContents;
 import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.EditSearch;
-import org.jpmxcfs.fuse.history.FastExport;
 import org.jpmxcfs.fuse.history.FileDifference;
-import org.jpmxcfs.fuse.history.GitStream;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
+import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.fuse.history.TimeText;
 import org.jpmxcfs.fuse.history.audit.RedactedEntries;
+import org.jpmxcfs.fuse.history.git.ExportScope;
+import org.jpmxcfs.fuse.history.git.FastExport;
+import org.jpmxcfs.fuse.history.git.GitStream;
+import org.jpmxcfs.fuse.history.git.ImportingRepository;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
@@ -134,10 +136,10 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Option(
             names = "--fast-export",
             description =
-                    "Write the history of the whole tree as a stream for 'git fast-import', with "
-                            + "one commit for the changes of one program within a second. To continue an "
-                            + "export, give --since=INDEX with the end of the trailer 'Entries' of the newest"
-                            + " commit.")
+                    "Write the history of the whole tree as a stream for 'git fast-import', with one"
+                            + " commit for each change. Piped into git, it continues the export in"
+                            + " that repository. Elsewhere give --since=INDEX, with the end of the"
+                            + " trailer 'Entries' of the newest commit.")
     private boolean forGit;
 
     @Option(
@@ -150,7 +152,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             names = "--with-private",
             description =
                     "With --fast-export or --patch: do not leave out the contents of priv, nodes/*/priv"
-                            + " and private keys.")
+                            + " and private keys, nor secret settings.")
     private boolean withPrivate;
 
     @Mixin private JsonOption json;
@@ -377,7 +379,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     private Predicate<String> excluded() throws UserException {
         Predicate<String> left = any -> false;
         for (String pattern : excluded) {
-            left = left.or(new PathGlob(TreePath.of(pattern))::matches);
+            left = left.or(new PathGlob(TreePath.of(pattern).name())::matches);
         }
         return left;
     }
@@ -449,20 +451,28 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             throw misuse("--fast-export writes the whole tree: leave out PATH");
         }
         Predicate<String> left =
-                excluded()
-                        .or(withPrivate ? any -> false : TreePaths::isSecret)
-                        .or(changes.isAll() ? any -> false : BackgroundPaths::isAny);
+                excluded().or(changes.isAll() ? any -> false : BackgroundPaths::isAny);
+        ExportScope scope = new ExportScope(left, withPrivate, List.of());
+        Optional<ImportingRepository> target = ImportingRepository.behind(ProcessHandle.current());
+        if (target.isPresent() && !withPrivate) {
+            for (String secret : target.get().secrets()) {
+                note(
+                        "an earlier export has left the secret %s in the repository"
+                                .formatted(Printable.path(secret)));
+            }
+        }
         FastExport.Exported exported;
         try (OpenPast open = OpenPast.of(dataDir.withJournalOf(whole));
                 OutputStream out =
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out));
                 ProgressLine progress = reading()) {
+            OptionalLong reached = since == null ? OptionalLong.empty() : since.asIndex();
+            if (since == null && target.isPresent()) {
+                reached = target.get().reached(open);
+            }
             exported =
-                    new FastExport(open.timeline(), left, new GitStream(out))
-                            .write(
-                                    since == null ? OptionalLong.empty() : since.asIndex(),
-                                    System.currentTimeMillis(),
-                                    progress);
+                    new FastExport(open.timeline(), scope, new GitStream(out))
+                            .write(reached, System.currentTimeMillis(), progress);
         }
         err.printf(
                 "%s up to entry %d; continue later with --since=%d%n",

@@ -1,22 +1,32 @@
 package org.jpmxcfs.fuse.cli.commands;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
+import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.FastExport;
+import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.history.OpenPast;
-import org.jpmxcfs.fuse.history.baseline.GitCheckout;
-import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.fuse.history.git.GitFetch;
+import org.jpmxcfs.fuse.history.git.GitPull;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.history.BackgroundPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -24,12 +34,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Bring the changes of the tree into a git repository, as commits with their authors, and"
                     + " merge them as 'git pull' does.",
-            "A missing or empty directory becomes a repository with the whole history. Keys and other"
-                    + " secrets, locks and states of services are left out. 'jpmxcfs apply' writes"
-                    + " what you change there into the tree."
+            "A missing or empty directory becomes a repository with the whole history. Secret files,"
+                    + " locks and states of services are left out, and secret settings are masked."
+                    + " 'jpmxcfs apply' writes what you change there into the tree.",
+            "Exit status 0: merged; 1: there are conflicts, or it failed."
         },
         footer = {
             "  jpmxcfs pull /root/pve",
+            "  jpmxcfs pull /root/pve --exclude=README.md --exclude='nodes/*/lxc'",
             "  jpmxcfs pull /root/pve && jpmxcfs apply /root/pve"
         })
 public final class PullCommand extends PrintingCommand {
@@ -39,38 +51,89 @@ public final class PullCommand extends PrintingCommand {
     @Parameters(paramLabel = "DIR", description = "The repository.")
     private Path directory;
 
+    @Option(
+            names = "--exclude",
+            paramLabel = "PATTERN",
+            description =
+                    "From now on, leave files that match, or are below a match, out of 'pull',"
+                            + " 'drift' and 'apply', in all clones; may be repeated.")
+    private List<String> excluded = List.of();
+
+    @Option(
+            names = "--include",
+            paramLabel = "PATTERN",
+            description = "Forget a pattern that was given to --exclude; may be repeated.")
+    private List<String> included = List.of();
+
     @Mixin private NodeDirOption dataDir;
+    @Mixin private JsonOption json;
     private long commitCount;
 
     @Override
     protected void run() throws IOException {
         DataDirectory data = dataDir.withJournal();
-        GitCheckout checkout = GitCheckout.openOrCreate(OutputFile.outside(directory));
-
-        if (!fetch(checkout, data)) {
-            LockSupport.parkNanos(FINISHED_AFTER.toNanos());
-            fetch(checkout, data);
+        List<String> patterns = patterns(excluded);
+        GitPull pull =
+                GitPull.into(OutputFile.outside(directory), (json.isWanted() ? err : out)::println);
+        GitFetch fetch = pull.fetch(patterns, patterns(included));
+        try (OpenPast past = OpenPast.of(data)) {
+            long index = fetch(fetch, past);
+            if (index == past.timeline().lastIndex()) {
+                merge(pull, past, index);
+                return;
+            }
         }
-        note("new commits of the tree: " + commitCount);
-        if (!checkout.merge()) {
-            throw new UserException(
-                    "%s: git could not merge: resolve and commit what it names above, then run this again"
-                            .formatted(directory));
+        LockSupport.parkNanos(FINISHED_AFTER.toNanos());
+        try (OpenPast past = OpenPast.of(data)) {
+            merge(pull, past, fetch(fetch, past));
         }
     }
 
-    /** Returns false if the newest changes may still continue, and were left out. */
-    private boolean fetch(GitCheckout checkout, DataDirectory data) throws IOException {
-        try (OpenPast past = OpenPast.of(data);
-                ProgressLine progress = reading()) {
-            FastExport.Exported exported =
-                    checkout.fetch(
-                            past,
-                            path -> TreePaths.isSecret(path) || BackgroundPaths.isAny(path),
-                            System.currentTimeMillis(),
-                            progress);
-            commitCount += exported.commitCount();
-            return exported.index() == past.timeline().lastIndex();
+    private List<String> patterns(List<String> given) throws UserException {
+        List<String> patterns = new ArrayList<>();
+        for (String text : given) {
+            String pattern = Names.toText(TreePath.of(text).name());
+            if (!pattern.matches("\\P{Cntrl}+")) {
+                throw misuse("a pattern names a part of the tree, on one line");
+            }
+            patterns.add(pattern);
+        }
+        return patterns;
+    }
+
+    /** Returns the last entry that was taken; newer changes may still continue. */
+    private long fetch(GitFetch fetch, OpenPast past) throws IOException {
+        GitFetch.Fetched fetched;
+        try (ProgressLine progress = reading()) {
+            fetched = fetch.run(past, System.currentTimeMillis(), progress);
+        }
+        if (fetched.hasDropped()) {
+            note("what is left out or masked from now on is still in the earlier commits");
+        }
+        commitCount += fetched.commitCount();
+        return fetched.index();
+    }
+
+    private void merge(GitPull pull, OpenPast past, long index) throws IOException {
+        note("new commits of the tree: " + commitCount);
+        SortedSet<String> conflicts;
+        try {
+            conflicts = pull.merge(past, index);
+        } finally {
+            out.flush();
+        }
+        if (json.isWanted()) {
+            ObjectNode result = Facts.object().put("commits", commitCount).put("index", index);
+            ArrayNode paths = result.putArray("conflicts");
+            conflicts.forEach(path -> paths.add(Names.toText(path)));
+            Facts.printJson(result, out);
+        }
+        if (!conflicts.isEmpty()) {
+            String listed =
+                    conflicts.stream().map(Printable::path).collect(Collectors.joining(", "));
+            throw new UserException(
+                    "%s: both sides have changed %s: resolve the conflict there, and commit"
+                            .formatted(directory, listed));
         }
     }
 }

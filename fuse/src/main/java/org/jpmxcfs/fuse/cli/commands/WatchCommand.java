@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import org.jpmxcfs.fuse.cli.options.ChangeOptions;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
-import org.jpmxcfs.fuse.cli.options.PathGlob;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -23,6 +22,7 @@ import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.history.EditQueue;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PathChangeJson;
+import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -97,7 +97,7 @@ public final class WatchCommand extends PrintingCommand {
             throw misuse("choose one of --oneline and --steps");
         }
         TreePath pattern = TreePath.of(glob == null ? "/" : glob);
-        PathGlob wanted = pattern.name().isEmpty() ? null : new PathGlob(pattern);
+        PathGlob wanted = pattern.name().isEmpty() ? null : new PathGlob(pattern.name());
         try (OpenPast open = OpenPast.following(dataDir.withJournalOf(pattern));
                 Replayer replayer = start(open.timeline())) {
             boolean isForProgram = json.isWanted() || command != null;

@@ -1,16 +1,12 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.jpmxcfs.fuse.data.files.Printable;
-import org.jpmxcfs.fuse.history.baseline.BaselineDirectory;
-import org.jpmxcfs.fuse.history.baseline.BaselineScope;
-import org.jpmxcfs.fuse.history.baseline.GitCheckout;
-import org.jpmxcfs.log.model.Names;
+import java.util.function.Consumer;
+import org.jpmxcfs.fuse.data.files.SharedFiles;
+import org.jpmxcfs.fuse.history.baseline.DirectoryMerge;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,30 +31,14 @@ public final class BaselineOptions {
 
     @Mixin private TreeMountOption mount;
 
-    public BaselineScope scope() throws UserException {
+    /** Compares the directory with the tree. */
+    public DirectoryMerge compare(SharedFiles tree, boolean isOverwriting, Consumer<String> notes)
+            throws IOException {
         List<String> named = new ArrayList<>();
         for (String path : only) {
             named.add(TreePath.of(path).name());
         }
-        return new BaselineScope(named);
-    }
-
-    /** Reads the directory. Fails if there is no such file as {@code --only} names. */
-    public BaselineDirectory read(BaselineScope scope, LiveMount mount) throws IOException {
-        BaselineDirectory files = BaselineDirectory.read(directory, scope);
-        for (String path : scope.named()) {
-            if (!files.holds(path) && Files.notExists(mount.point().resolve(Names.toText(path)))) {
-                throw new UserException(
-                        "--only=%s: neither the directory nor the tree has it"
-                                .formatted(Printable.path(path)));
-            }
-        }
-        return files;
-    }
-
-    /** The directory as a checkout in which people edit what 'jpmxcfs pull' has brought. */
-    public Optional<GitCheckout> checkout() throws IOException {
-        return GitCheckout.at(directory);
+        return new DirectoryMerge(directory, named, tree, isOverwriting, notes);
     }
 
     public LiveMount mount() throws UserException {

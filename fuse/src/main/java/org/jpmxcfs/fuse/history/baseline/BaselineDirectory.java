@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jpmxcfs.fuse.mount.virtual.NodeLinks;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Names;
@@ -27,21 +28,28 @@ import org.jpmxcfs.log.util.UserException;
  * @param links paths of what the tree cannot hold, such as links; they are not compared
  * @param skipped what cannot be in the tree, with the reason, a line each
  */
-public record BaselineDirectory(
-        SortedMap<String, byte[]> files, Set<String> links, List<String> skipped) {
+record BaselineDirectory(SortedMap<String, byte[]> files, Set<String> links, List<String> skipped) {
     private static final String GIT = ".git";
 
-    public static BaselineDirectory read(Path directory, BaselineScope scope) throws IOException {
+    static BaselineDirectory read(Path directory, Predicate<String> isWanted) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new UserException(
                     directory + ": no directory there; name one that holds files as in the mount");
         }
-        Reader reader = new Reader(directory.toRealPath(), scope);
+        Reader reader = new Reader(directory.toRealPath(), isWanted);
         Files.walkFileTree(reader.root, reader);
         return new BaselineDirectory(reader.files, reader.unsupported, reader.skipped);
     }
 
-    public boolean holds(String path) {
+    /** The content of one file in a directory; null if there is no such plain file. */
+    static byte[] contentOf(Path directory, String path) throws IOException {
+        Path file = directory.resolve(Names.toText(path));
+        return Files.isRegularFile(file) && Files.size(file) <= Limits.FILE_BYTES_MAX
+                ? Files.readAllBytes(file)
+                : null;
+    }
+
+    boolean holds(String path) {
         return files.keySet().stream()
                 .anyMatch(file -> file.equals(path) || file.startsWith(path + '/'));
     }
@@ -57,11 +65,11 @@ public record BaselineDirectory(
         private final Set<String> unsupported = new HashSet<>();
         private final List<String> skipped = new ArrayList<>();
         private final Path root;
-        private final BaselineScope scope;
+        private final Predicate<String> isWanted;
 
-        Reader(Path root, BaselineScope scope) {
+        Reader(Path root, Predicate<String> isWanted) {
             this.root = root;
-            this.scope = scope;
+            this.isWanted = isWanted;
         }
 
         @Override
@@ -82,7 +90,7 @@ public record BaselineDirectory(
                 throws IOException {
             String path = pathOf(file);
             // A copy of a mount has its links, too.
-            if (isOfGit(file) || links.containsKey(path) || !scope.includes(path)) {
+            if (isOfGit(file) || links.containsKey(path) || !isWanted.test(path)) {
                 return FileVisitResult.CONTINUE;
             }
             if (!attributes.isRegularFile()) {

@@ -47,9 +47,10 @@ public final class BaselineMonitor implements AutoCloseable {
 
     private long compare() throws IOException {
         dueNanos = System.nanoTime() + FRESH_NANOS;
-        BaselineDirectory intended = BaselineDirectory.read(directory, BaselineScope.WHOLE);
+        BaselineScope scope = BaselineScope.of(directory, List.of());
+        BaselineDirectory intended = BaselineDirectory.read(directory, scope::includes);
         differing =
-                Drift.between(tree, intended, BaselineScope.WHOLE).files().stream()
+                Drift.between(tree, intended, scope).files().stream()
                         .map(file -> Names.toText(file.pathBefore()))
                         .toList();
         return BackgroundTask.UNTIL_WOKEN;

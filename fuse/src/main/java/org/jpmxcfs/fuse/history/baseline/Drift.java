@@ -20,7 +20,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * @param files those that differ, by path: before is the tree, after is the directory
  */
 public record Drift(List<FileDifference> files) {
-    public static Drift between(SharedFiles tree, BaselineDirectory directory, BaselineScope scope)
+    static Drift between(SharedFiles tree, BaselineDirectory directory, BaselineScope scope)
             throws IOException {
         List<String> roots = scope.named().isEmpty() ? List.of("") : scope.named();
         SortedMap<String, byte[]> present = tree.contents(roots, scope::includes);
@@ -38,11 +38,15 @@ public record Drift(List<FileDifference> files) {
         return new Drift(files);
     }
 
-    // Nodes ignore a corosync.conf whose number is not higher than the present one.
-    private static byte[] intended(String path, byte[] content, byte[] now) {
-        return path.equals(CorosyncConf.PATH) && content != null && now != null
+    /** What the tree is to hold for a content of the directory. */
+    static byte[] intended(String path, byte[] content, byte[] now) {
+        if (content == null || now == null) {
+            return content;
+        }
+        // Nodes ignore a corosync.conf whose number is not higher than the present one.
+        return path.equals(CorosyncConf.PATH)
                 ? ConfigVersion.successor(content, now)
-                : content;
+                : MaskedSecrets.filled(content, now);
     }
 
     /** Whether the files of the tree are still as they were at the comparison. */

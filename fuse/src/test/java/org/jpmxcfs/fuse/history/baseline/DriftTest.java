@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DriftTest {
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
+    private static final BaselineScope WHOLE = new BaselineScope(List.of(), List.of());
 
     @TempDir Path root;
     private Path directory;
@@ -59,15 +60,19 @@ class DriftTest {
         write("nodes/a/lrm_status", "x");
 
         // then
-        assertEquals(List.of(), paths(compare(BaselineScope.WHOLE)));
+        assertEquals(List.of(), paths(compare(WHOLE)));
     }
 
     @Test
     void shouldCompareGuestsOnlyWhereTheyAreNamed() throws IOException {
-        assertEquals(List.of(), paths(compare(new BaselineScope(List.of("nodes")))));
+        assertEquals(List.of(), paths(compare(new BaselineScope(List.of("nodes"), List.of()))));
         assertEquals(
                 List.of(GUEST),
-                paths(compare(new BaselineScope(List.of("nodes/a/qemu-server", "storage.cfg")))));
+                paths(
+                        compare(
+                                new BaselineScope(
+                                        List.of("nodes/a/qemu-server", "storage.cfg"),
+                                        List.of()))));
     }
 
     @Test
@@ -78,7 +83,7 @@ class DriftTest {
         node.write("firewall/100.fw", "surplus");
 
         // when
-        Drift drift = compare(BaselineScope.WHOLE);
+        Drift drift = compare(WHOLE);
         carryOut(drift.plan(node.files(), false));
 
         // then
@@ -88,12 +93,12 @@ class DriftTest {
         assertFalse(drift.isCurrent(node.files()));
 
         // and when
-        Drift surplus = compare(BaselineScope.WHOLE);
+        Drift surplus = compare(WHOLE);
         assertEquals(List.of("firewall/100.fw"), paths(surplus));
         carryOut(surplus.plan(node.files(), true));
 
         // then
-        assertEquals(List.of(), paths(compare(BaselineScope.WHOLE)));
+        assertEquals(List.of(), paths(compare(WHOLE)));
         assertEquals("secret", text("priv/shadow.cfg"));
         assertEquals("cores: 1", text(GUEST));
     }
@@ -108,7 +113,7 @@ class DriftTest {
         node.write("firewall/.gitkeep", "");
 
         // when
-        BaselineDirectory read = BaselineDirectory.read(directory, BaselineScope.WHOLE);
+        BaselineDirectory read = BaselineDirectory.read(directory, WHOLE::includes);
 
         // then
         assertEquals(
@@ -117,7 +122,7 @@ class DriftTest {
                         "qemu-server: in the tree this is a link; put its files below nodes/"),
                 read.skipped().stream().sorted().toList());
         assertEquals(2, read.files().size());
-        assertEquals(List.of(), paths(compare(BaselineScope.WHOLE)));
+        assertEquals(List.of(), paths(compare(WHOLE)));
 
         // and when
         Files.write(directory.resolve("large"), new byte[(1 << 20) + 1]);
@@ -126,7 +131,7 @@ class DriftTest {
         String refused =
                 assertThrows(
                                 UserException.class,
-                                () -> BaselineDirectory.read(directory, BaselineScope.WHOLE))
+                                () -> BaselineDirectory.read(directory, WHOLE::includes))
                         .getMessage();
         assertTrue(refused.contains("large has 1048577 bytes"), refused);
     }
@@ -138,15 +143,15 @@ class DriftTest {
         node.write("corosync.conf", "totem {\n  config_version: 7\n}\n");
 
         // then a file that differs only in its number is the same
-        assertEquals(List.of(), paths(compare(BaselineScope.WHOLE)));
+        assertEquals(List.of(), paths(compare(WHOLE)));
 
         // and when
         node.write("corosync.conf", "totem {\n  config_version: 8\n  token: 1\n}\n");
-        carryOut(compare(BaselineScope.WHOLE).plan(node.files(), false));
+        carryOut(compare(WHOLE).plan(node.files(), false));
 
         // then
         assertEquals("totem {\n  config_version: 9\n}\n", text("corosync.conf"));
-        assertEquals(List.of(), paths(compare(BaselineScope.WHOLE)));
+        assertEquals(List.of(), paths(compare(WHOLE)));
     }
 
     @Test
@@ -159,7 +164,7 @@ class DriftTest {
         node.write("storage.cfg", "dir: l1cal");
         node.write("firewall/100.fw", "surplus");
         node.delete("firewall/cluster.fw");
-        Drift drift = compare(BaselineScope.WHOLE);
+        Drift drift = compare(WHOLE);
 
         // when
         try (OpenPast past = OpenPast.upTo(node.data(), node.lastIndex())) {
@@ -180,7 +185,8 @@ class DriftTest {
     }
 
     private Drift compare(BaselineScope scope) throws IOException {
-        return Drift.between(node.files(), BaselineDirectory.read(directory, scope), scope);
+        return Drift.between(
+                node.files(), BaselineDirectory.read(directory, scope::includes), scope);
     }
 
     private static List<String> paths(Drift drift) {

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.git;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,7 +11,7 @@ import org.jpmxcfs.log.model.Names;
 
 /** Writes the format of git-fast-import(1): consecutive commits on a branch. */
 public final class GitStream {
-    private static final String MAIN = "refs/heads/main";
+    static final String MAIN = "refs/heads/main";
 
     /** Git's own directory, and what Windows and macOS may take for it. */
     private static final Pattern OF_GIT =
@@ -26,7 +26,7 @@ public final class GitStream {
         this(out, MAIN);
     }
 
-    public GitStream(OutputStream out, String branch) {
+    GitStream(OutputStream out, String branch) {
         this.out = out;
         this.branch = branch;
     }
@@ -42,7 +42,7 @@ public final class GitStream {
     }
 
     /** Lets the next commit follow another one, with or without the files that this has. */
-    public GitStream after(String commit, boolean withItsFiles) {
+    GitStream after(String commit, boolean withItsFiles) {
         parent = commit;
         replaces = !withItsFiles;
         return this;
@@ -53,7 +53,7 @@ public final class GitStream {
         return Stream.of(path.split("/")).anyMatch(name -> OF_GIT.matcher(name).matches());
     }
 
-    public void commit(
+    void commit(
             long mark,
             String author,
             String host,

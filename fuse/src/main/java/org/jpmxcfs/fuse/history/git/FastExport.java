@@ -1,20 +1,25 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.git;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.data.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.AuthorText;
+import org.jpmxcfs.fuse.history.EditGrouping;
+import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
-import org.jpmxcfs.materializer.history.AtomicWrites;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -40,20 +45,36 @@ public final class FastExport {
 
     private final AuthorText authors = new AuthorText();
     private final Timeline timeline;
-    private final Predicate<String> excluded;
+    private final ExportScope scope;
     private final GitStream out;
     private final Set<String> files = new TreeSet<>(); // in the repository
     private final Set<String> outdated = new TreeSet<>(); // to remove in the next commit
     private boolean isAtEnd; // from here on, changes may still continue
     private long exportedIndex;
+    private long applied; // the number of the newest apply
     private long commitCount;
 
     public record Exported(long index, long commitCount) {}
 
-    public FastExport(Timeline timeline, Predicate<String> excluded, GitStream out) {
+    public FastExport(Timeline timeline, ExportScope scope, GitStream out) {
         this.timeline = timeline;
-        this.excluded = excluded;
+        this.scope = scope;
         this.out = out;
+    }
+
+    /** Whether a commit with this last entry and this date is of a history that is still held. */
+    static boolean canContinue(OpenPast past, long index, long seconds) throws IOException {
+        Timeline timeline = past.timeline();
+        if (index < timeline.baseIndex() || index > timeline.lastIndex()) {
+            return false;
+        }
+        if (index >= past.journal().firstIndex()
+                && past.journal().entry(index, null).timeMillis() / 1_000 == seconds) {
+            return true;
+        }
+        try (Replayer replayer = timeline.at(index, ProgressListener.NONE)) {
+            return replayer.tree().find("").mtime() == seconds; // the date of a state
+        }
     }
 
     /**
@@ -75,12 +96,15 @@ public final class FastExport {
             findFiles(replayer.tree());
             if (since.isEmpty()) {
                 out.begin();
-                beginWith(replayer.tree());
+                if (files.stream().anyMatch(path -> !isExcluded(path))) {
+                    commitState(replayer.tree());
+                }
             } else {
                 out.continueBranch();
-                // Earlier versions exported what services write.
+                // Earlier versions exported private keys, and what services write.
                 files.stream()
-                        .filter(path -> BackgroundPaths.isAny(path) && isExcluded(path))
+                        .filter(path -> BackgroundPaths.isAny(path) || TreePaths.isSecret(path))
+                        .filter(this::isExcluded)
                         .forEach(outdated::add);
             }
             files.removeIf(this::isExcluded);
@@ -90,7 +114,8 @@ public final class FastExport {
                     "",
                     first - REACH_ENTRIES,
                     Long.MAX_VALUE,
-                    new Selection(by -> true, path -> !isExcluded(path)),
+                    new Selection(
+                            by -> true, path -> !isExcluded(path) || AppliedCommit.isAt(path)),
                     step -> {
                         changes.add(step);
                         progress.advance(step.index() - first, timeline.lastIndex() - first);
@@ -104,12 +129,13 @@ public final class FastExport {
         return new Exported(isAtEnd ? exportedIndex : timeline.lastIndex(), commitCount);
     }
 
-    public Exported writeState(ProgressListener progress) throws IOException {
+    /** Writes one commit with the whole present tree. */
+    Exported writeState(ProgressListener progress) throws IOException {
         exportedIndex = timeline.lastIndex();
         out.begin();
         try (Replayer replayer = timeline.at(exportedIndex, progress)) {
             findFiles(replayer.tree());
-            beginWith(replayer.tree());
+            commitState(replayer.tree());
         }
         out.end();
         return new Exported(exportedIndex, commitCount);
@@ -129,24 +155,22 @@ public final class FastExport {
         }
     }
 
-    private void findFiles(Tree tree) {
+    private void findFiles(Tree tree) throws IOException {
+        applied =
+                AppliedCommit.lastNumber(AppliedCommit.allIn(new SequencedFiles(() -> tree, null)));
         tree.entries().stream()
                 .filter(file -> !file.isDirectory())
                 .forEach(file -> files.add(tree.pathOf(file.inode())));
     }
 
-    /** Writes the state that the history begins with, unless that is an empty tree. */
-    private void beginWith(Tree tree) throws IOException {
+    private void commitState(Tree tree) throws IOException {
         TreeMap<String, byte[]> contents = new TreeMap<>();
         files.stream()
                 .filter(path -> !isExcluded(path))
                 .forEach(path -> putContent(tree, path, contents));
-        if (contents.isEmpty()) {
-            return;
-        }
         Attributes root = tree.find("");
         String node = NodeNames.of(tree).of(root.writer());
-        String message = "State as of entry " + exportedIndex + "\n\nEntries: " + exportedIndex;
+        String message = "State as of entry " + exportedIndex + "\n" + trailers().text();
         out.commit(exportedIndex, node, HOST, root.mtime(), message, Set.of(), contents);
         commitCount++;
     }
@@ -173,10 +197,16 @@ public final class FastExport {
                 removed.add(path);
             }
         }
-        if (changed.isEmpty() && removed.isEmpty()) {
+        Optional<AppliedCommit> apply = newApply(paths, tree);
+        if (changed.isEmpty() && removed.isEmpty() && apply.isEmpty()) {
             return;
         }
-        String message = message(change, changed.keySet(), removed);
+        applied = apply.map(AppliedCommit::number).orElse(applied);
+        String summary =
+                apply.isPresent() && change.takeover() == null
+                        ? summary(apply.get())
+                        : subject(changed.keySet(), removed);
+        String message = message(summary, change);
         removed.addAll(outdated);
         outdated.clear();
         Author by = change.by();
@@ -192,20 +222,34 @@ public final class FastExport {
         commitCount++;
     }
 
+    /** The newest apply that these files record, unless an earlier commit has it. */
+    private Optional<AppliedCommit> newApply(Set<String> paths, Tree tree) {
+        SequencedFiles records = new SequencedFiles(() -> tree, null);
+        return paths.stream()
+                .filter(AppliedCommit::isAt)
+                .flatMap(path -> records.read(path).flatMap(AppliedCommit::of).stream())
+                .filter(apply -> apply.number() > applied)
+                .max(Comparator.comparingLong(AppliedCommit::number));
+    }
+
     private boolean isExcluded(String path) {
-        return GitStream.isForbidden(path) || AtomicWrites.isTemporary(path) || excluded.test(path);
+        return scope.excludes(path);
+    }
+
+    private TreeTrailers trailers() {
+        return new TreeTrailers(exportedIndex, applied, scope.remembered());
     }
 
     /** Adds the content of a file, unless it was removed from the history. */
-    private static void putContent(Tree tree, String path, Map<String, byte[]> contents) {
+    private void putContent(Tree tree, String path, Map<String, byte[]> contents) {
         byte[] content = tree.content(tree.find(path).inode()).toBytes();
         if (!RemovedContent.isIn(content)) {
-            contents.put(path, content);
+            contents.put(path, scope.exported(content));
         }
     }
 
-    private static String message(PathChange change, Set<String> changed, Set<String> removed) {
-        StringBuilder text = new StringBuilder(subject(changed, removed)).append("\n");
+    private String message(String summary, PathChange change) {
+        StringBuilder text = new StringBuilder(summary).append("\n");
         Author by = change.by();
         if (by.isKnown()) {
             text.append("\nProgram: ").append(text(by.program()));
@@ -213,8 +257,19 @@ public final class FastExport {
                 text.append("\nRequest: ").append(text(by.apiRequest()));
             }
         }
-        return text.append("\nEntries: %d-%d".formatted(change.firstIndex(), change.index()))
-                .toString();
+        return text.append(trailers().textFrom(change.firstIndex())).toString();
+    }
+
+    private static String summary(AppliedCommit apply) {
+        StringBuilder text =
+                new StringBuilder("Merge commit " + apply.commit() + " into the tree\n");
+        new TreeMap<>(apply.files())
+                .forEach(
+                        (path, blob) ->
+                                text.append("\n  ")
+                                        .append(text(path))
+                                        .append(blob.uncommitted() ? " (uncommitted)" : ""));
+        return text.toString();
     }
 
     private static String subject(Set<String> changed, Set<String> removed) {

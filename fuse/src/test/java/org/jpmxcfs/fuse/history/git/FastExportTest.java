@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.git;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Author;
@@ -306,7 +307,10 @@ class FastExportTest {
         FastExport.Exported exported;
         try (OpenPast past = OpenPast.of(new DataDirectory(data))) {
             exported =
-                    new FastExport(past.timeline(), excluded, new GitStream(stream))
+                    new FastExport(
+                                    past.timeline(),
+                                    new ExportScope(excluded, true, List.of()),
+                                    new GitStream(stream))
                             .write(since, nowMillis, ProgressListener.NONE);
         }
         Path file = Files.write(repository.resolve("stream"), stream.toByteArray());

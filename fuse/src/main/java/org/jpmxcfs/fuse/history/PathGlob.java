@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.cli.options;
+package org.jpmxcfs.fuse.history;
 
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
@@ -12,8 +12,8 @@ import org.jpmxcfs.materializer.history.PathChange;
 public final class PathGlob {
     private final PathMatcher matcher;
 
-    public PathGlob(TreePath pattern) throws UserException {
-        String glob = Names.toText(pattern.name());
+    public PathGlob(String pattern) throws UserException {
+        String glob = Names.toText(pattern);
         try {
             matcher = FileSystems.getDefault().getPathMatcher("glob:" + glob);
         } catch (PatternSyntaxException malformed) {
