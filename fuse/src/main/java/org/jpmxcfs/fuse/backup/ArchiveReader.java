@@ -77,9 +77,7 @@ public final class ArchiveReader implements AutoCloseable {
 
     private static UserException failure(String origin, Exception e) {
         if (e instanceof UserException known) {
-            return known.getMessage().startsWith("it ")
-                    ? new UserException(origin + ": " + known.getMessage(), known)
-                    : known;
+            return known;
         }
         return new UserException(
                 "%s cannot be read whole (%s): if the disk is full, make room; otherwise take another archive"
@@ -94,7 +92,7 @@ public final class ArchiveReader implements AutoCloseable {
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         tar.copy(first, bytes);
-        return Manifest.read(bytes.toByteArray());
+        return Manifest.read(origin, bytes.toByteArray());
     }
 
     public Manifest manifest() {

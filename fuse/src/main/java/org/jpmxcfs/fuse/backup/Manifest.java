@@ -155,13 +155,13 @@ public record Manifest(
     }
 
     /** Reads the file; an {@link IOException} other than a {@link UserException} means damage. */
-    static Manifest read(byte[] bytes) throws IOException {
+    static Manifest read(String origin, byte[] bytes) throws IOException {
         JsonNode json = JSON.readTree(bytes);
         int format = json.path("format").asInt();
         if (format > FORMAT) {
             throw new UserException(
-                    "it is an archive of a newer version (format %d, written by jpmxcfs %s): use that version"
-                            .formatted(format, json.path("program").asText("unknown")));
+                    "%s: it is an archive of a newer version (format %d, written by jpmxcfs %s): use that version"
+                            .formatted(origin, format, json.path("program").asText("unknown")));
         }
         Manifest manifest = JSON.treeToValue(json, Manifest.class);
         if (format < 1 || !manifest.isValid()) {

@@ -131,7 +131,7 @@ class ArchiveTest {
             })
     void shouldRefuseNamesThatLeadElsewhere(String name) throws IOException {
         files.add(new StoredFile(name, Part.INCLUDED, 0, files.get(0).sha256(), 0600, 0, 0));
-        assertThrows(IOException.class, () -> Manifest.read(manifest(1).toBytes()));
+        assertThrows(IOException.class, () -> Manifest.read("archive", manifest(1).toBytes()));
     }
 
     @Test
