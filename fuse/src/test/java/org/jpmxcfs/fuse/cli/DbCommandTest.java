@@ -51,6 +51,46 @@ class DbCommandTest {
     }
 
     @Test
+    void shouldExportWhatOnlyTheJournalHasAndWarnIfThatIsUnreadable() throws Exception {
+        // given a database that lags, as after a crash
+        Path node = dir.resolve("node");
+        makeNode(node);
+        Path lagging = Files.copy(node.resolve("config.db"), dir.resolve("lagging.db"));
+        try (StoredNode stored = StoredNode.open(node)) {
+            stored.create("late");
+        }
+        Files.copy(lagging, node.resolve("config.db"), StandardCopyOption.REPLACE_EXISTING);
+        Path export = dir.resolve("export.db");
+        String[] words = {"db", "export", "--data-dir=" + node, export.toString()};
+
+        // when, then
+        CommandRun whole = CommandRun.of(words);
+        assertEquals(0, whole.status(), whole::toString);
+        assertTrue(hasRow(export, "late"));
+
+        // when the journal is damaged
+        try (Stream<Path> files = Files.list(node.resolve("journal"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.writeString(file, "damaged");
+            }
+        }
+        CommandRun partial = CommandRun.of(words);
+
+        // then
+        assertEquals(0, partial.status(), partial::toString);
+        assertTrue(partial.err().contains("may lack the newest changes"), partial::toString);
+        assertTrue(hasRow(export, "a"));
+        assertFalse(hasRow(export, "late"));
+    }
+
+    private static boolean hasRow(Path file, String name) throws Exception {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement query = connection.createStatement()) {
+            return query.executeQuery("SELECT 1 FROM tree WHERE name = '" + name + "'").next();
+        }
+    }
+
+    @Test
     void shouldKeepTheOldStateUnderDatedNamesWhenImporting() throws Exception {
         // given
         Path backup = dir.resolve("backup.db");

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -20,6 +21,7 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.cluster.stopped.StoppedNode;
+import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.Recovery;
@@ -28,6 +30,7 @@ import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.sqlite.Backups;
@@ -88,7 +91,7 @@ public final class DbCommand extends CommandGroup {
             description = {
                 "Write the whole state to a file that jpmxcfs and Proxmox's pmxcfs can start from.",
                 "Works while the daemon runs, which first writes all changes to its database;"
-                        + " after a crash, 'db backup' has more, from the journal."
+                        + " after a crash, the changes that only the journal has are included."
             },
             footer = "  jpmxcfs db export /root/config.db")
     void export(
@@ -101,8 +104,44 @@ public final class DbCommand extends CommandGroup {
         Path target = OutputFile.ofDatabase(file);
         DataDirectory data = dataDir.withDatabase();
         LiveMount.flush(data);
-        Backups.exportTo(data.database(), target);
+        if (!exportWithJournal(data, target)) {
+            Backups.exportTo(data.database(), target);
+        }
         out().println(target + ": written, " + Facts.size(Files.size(target)));
+    }
+
+    /**
+     * Exports a node whose daemon ended before the database had all changes. Returns false if the
+     * database alone has to do: an export must also work where the journal is damaged.
+     */
+    private boolean exportWithJournal(DataDirectory data, Path target) {
+        try {
+            if (DataDirLock.mountPoint(data).isPresent()
+                    || !ReadOnlyJournal.isIn(data.journal())
+                    || (Files.exists(target) && Files.isSameFile(target, data.database()))
+                    || !isJournalAhead(data)) {
+                return false;
+            }
+            write(data, target, err());
+            return true;
+        } catch (IOException e) {
+            err().println(
+                            "jpmxcfs: the export may lack the newest changes, because the journal cannot be used: %s; see 'jpmxcfs journal verify'"
+                                    .formatted(FailureText.of(e)));
+            return false;
+        }
+    }
+
+    private static boolean isJournalAhead(DataDirectory data) throws IOException {
+        DatabaseOrigin origin = DatabaseOrigin.of(data.database());
+        if (origin.kind() == DatabaseOrigin.Kind.PMXCFS
+                || origin.kind() == DatabaseOrigin.Kind.EDITED) {
+            return false; // the next start takes these rows as they are, too
+        }
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+            return origin.position().journalId().equals(Optional.of(journal.id()))
+                    && journal.lastIndex() > origin.position().appliedIndex();
+        }
     }
 
     @Command(
