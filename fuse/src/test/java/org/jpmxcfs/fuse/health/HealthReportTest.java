@@ -236,6 +236,17 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldWarnOfAWitnessThatAnswersAndTakesNoChanges() throws Exception {
+        add(
+                "{'quorate':true,'members':[{'name':'node3','kind':'witness','online':false,"
+                        + "'quorate':false,'trouble':'the disk is full'}]}");
+
+        String text =
+                "node3, the witness, is offline, so the loss of a node would stop the cluster: the disk is full";
+        assertEquals(List.of(new Finding(Level.WARNING, text)), report.findings());
+    }
+
+    @Test
     void shouldWarnOfALossThatMayRebootAllNodes() throws Exception {
         add(
                 "{'quorate':true,'cluster':{'engine':'corosync','quorate':true,"

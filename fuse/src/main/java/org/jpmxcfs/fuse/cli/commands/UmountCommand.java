@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,9 +42,11 @@ public final class UmountCommand extends PrintingCommand {
     @Override
     protected void run() throws IOException {
         Path path = mountPoint.path();
-        if (isOfAnotherKind(path)) {
-            // A witness has no mount, and commands find it at this path.
-            awaitEnd(path, answering(path).orElseThrow(() -> failure(path, Errno.EINVAL)));
+        boolean isMissing = !MountPoints.isOurs(path) && Files.notExists(path);
+        if (isMissing || isOfAnotherKind(path)) {
+            // A witness has no mount, and commands find it at this path, which need not exist.
+            Errno otherwise = isMissing ? Errno.ENOENT : Errno.EINVAL;
+            awaitEnd(path, answering(path).orElseThrow(() -> failure(path, otherwise)));
             return;
         }
         // Its open files show the daemon, and only its answer that of a past state.
@@ -99,7 +102,8 @@ public final class UmountCommand extends PrintingCommand {
         try {
             NodeStatus.Daemon daemon = LiveMount.at(path).status().daemon();
             // The path may be a bind mount; the daemon then continues to serve its own mount.
-            boolean isHere = Path.of(daemon.mountPoint()).equals(path.toRealPath());
+            Path served = Path.of(daemon.mountPoint());
+            boolean isHere = served.equals(path) || served.equals(path.toRealPath());
             return isHere && Processes.isOfThisProgram(daemon.processId())
                     ? ProcessHandle.of(daemon.processId())
                     : Optional.empty();

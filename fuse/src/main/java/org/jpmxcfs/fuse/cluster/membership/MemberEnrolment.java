@@ -153,7 +153,10 @@ public record MemberEnrolment(
         requireRoom(present, kind);
         requireFreeName(present, request.node());
         Set<Integer> used = usedIds.get();
-        long id = request.nodeId() == 0 ? present.nextNodeId(used) : request.nodeId();
+        long id =
+                request.nodeId() == 0
+                        ? present.nextNodeId(used, kind == null ? Kind.NODE : kind)
+                        : request.nodeId();
         int port = request.port();
         requireFree(present, used, (int) id, address, port);
         boolean isVoter = kind != Kind.STANDBY;

@@ -36,6 +36,7 @@ import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.HaState;
 import org.jpmxcfs.fuse.proxmox.References;
+import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
@@ -46,6 +47,7 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 
 /**
@@ -163,11 +165,20 @@ public record NodeSeparation(
                 conf.parsed().map(ConfiguredCluster::nodes).orElse(List.of()).stream()
                         .map(ConfiguredCluster.Node::name)
                         .toList();
-        if (members.size() == 2 && members.contains(node)) {
+        if (members.size() == 2 && members.contains(node) && !hasWitness(conf)) {
             obstacles.add(
                     Risk.QUORUM_LOSS,
                     "%s would be one of two nodes, without quorum: run 'jpmxcfs cluster remove %s' there first"
                             .formatted(members.get(1 - members.indexOf(node)), node));
+        }
+    }
+
+    private static boolean hasWitness(Conf conf) {
+        try {
+            return CorosyncConf.parse(Names.toBytes(conf.text().orElse(""))).members().stream()
+                    .anyMatch(member -> member.kind() == Member.Kind.WITNESS);
+        } catch (CorosyncException unreadable) {
+            return false;
         }
     }
 

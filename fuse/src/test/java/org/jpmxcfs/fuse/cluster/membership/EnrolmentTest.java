@@ -128,8 +128,8 @@ class EnrolmentTest {
         assertEquals(
                 List.of(
                         new Member(1, "node1", "10.0.0.1", 5410, true),
-                        new Member(2, "pi", "192.0.2.7", 5410, true, Kind.WITNESS),
-                        new Member(3, "office", "10.0.0.8", 5410, false, Kind.STANDBY)),
+                        new Member(1000, "pi", "192.0.2.7", 5410, true, Kind.WITNESS),
+                        new Member(1001, "office", "10.0.0.8", 5410, false, Kind.STANDBY)),
                 membership().read().members());
         assertEquals(
                 List.of("node1"),

@@ -186,6 +186,12 @@ class WitnessIT {
         one.command("remove", "node3").requireSuccess();
         awaitOnline(two, 2);
         assertFalse(Files.readString(two.path("corosync.conf")).contains("jpmxcfs {"));
+
+        // A machine without Proxmox has no directory /etc/pve.
+        ProcessHandle daemon = witness.daemon().process();
+        Files.deleteIfExists(witness.path(""));
+        witness.daemon().run("umount", witness.path("").toString()).requireSuccess();
+        Until.holds("the witness has stopped", () -> !daemon.isAlive());
     }
 
     private static void awaitOnline(Member seen, int count) {

@@ -2,7 +2,6 @@ package org.jpmxcfs.transport.corosync.conf;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +47,9 @@ public final class CorosyncConf {
      * and Proxmox ignore it.
      */
     private static final String OWN = "jpmxcfs";
+
+    /** Proxmox does not see members without a mount, and gives a new node the lowest free id. */
+    private static final long MOUNTLESS_ID_MIN = 1000;
 
     private static final String PORT = "jpmxcfs_port";
     private static final Pattern ADDRESS = Pattern.compile("[A-Za-z0-9._:-]+");
@@ -272,21 +274,18 @@ public final class CorosyncConf {
     }
 
     /**
-     * An id that no node has or has had: the highest one plus 1, or the lowest free one if the
-     * largest is taken.
+     * An id that no member has or has had. A node gets the next one after the highest so far, a
+     * member without a mount the first from {@value #MOUNTLESS_ID_MIN} on.
      *
-     * @param used ids that nodes have had, whether they are here or not
+     * @param used ids that members have had, whether they are here or not
      */
-    public long nextNodeId(Set<Integer> used) {
+    public long nextNodeId(Set<Integer> used, Kind kind) {
         Set<Long> taken =
                 Stream.concat(used.stream(), members.stream().map(Member::id))
                         .map(Integer::toUnsignedLong)
                         .collect(Collectors.toSet());
-        long next = Collections.max(taken) + 1;
-        if (next <= Limits.U32_MAX) {
-            return next;
-        }
-        return LongStream.rangeClosed(1, taken.size() + 1)
+        long highest = taken.stream().filter(id -> id < MOUNTLESS_ID_MIN).reduce(0L, Math::max);
+        return LongStream.iterate(kind == Kind.NODE ? highest + 1 : MOUNTLESS_ID_MIN, id -> id + 1)
                 .filter(id -> !taken.contains(id))
                 .findFirst()
                 .orElseThrow();

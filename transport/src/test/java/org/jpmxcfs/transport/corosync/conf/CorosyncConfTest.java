@@ -125,8 +125,8 @@ class CorosyncConfTest {
                         new Member(-1, "beta", "beta.example.org", 99, true)),
                 conf.members());
         assertEquals(41, conf.configVersion());
-        assertEquals(2, conf.nextNodeId(Set.of()));
-        assertEquals(4, conf.nextNodeId(Set.of(0, 2, 3)));
+        assertEquals(2, conf.nextNodeId(Set.of(), Member.Kind.NODE));
+        assertEquals(4, conf.nextNodeId(Set.of(0, 2, 3), Member.Kind.NODE));
         assertEquals("lab", conf.clusterName());
     }
 
@@ -169,8 +169,11 @@ class CorosyncConfTest {
         CorosyncConf renamed = more.withName("node2", "gamma");
 
         // then
-        assertEquals(8, conf.nextNodeId(Set.of()));
-        assertEquals(21, conf.nextNodeId(Set.of(3, 20)));
+        assertEquals(8, conf.nextNodeId(Set.of(), Member.Kind.NODE));
+        assertEquals(8, conf.nextNodeId(Set.of(1000), Member.Kind.NODE));
+        assertEquals(1000, conf.nextNodeId(Set.of(), Member.Kind.WITNESS));
+        assertEquals(1001, conf.nextNodeId(Set.of(1000), Member.Kind.STANDBY));
+        assertEquals(21, conf.nextNodeId(Set.of(3, 20), Member.Kind.NODE));
         assertEquals(
                 text(conf)
                         .replace("config_version :  41", "config_version :  42")
