@@ -2,10 +2,16 @@ package org.jpmxcfs.fuse.it.cluster;
 
 import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,9 +23,13 @@ import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.opentest4j.TestAbortedException;
 
 /**
  * What a cluster of three survives while programs write on all nodes: nothing that was acknowledged
@@ -38,6 +48,8 @@ class ClusterFaultIT {
     private static final int CHANGES_WITH_LOSS = 200;
     private static final long LOAD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
 
+    private static final Duration STEP_WITHIN = Duration.ofMinutes(10);
+
     /** A call ends within 5 s; a machine under test may be slow. */
     private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
@@ -45,6 +57,7 @@ class ClusterFaultIT {
     private final Random random = new Random(seed);
     @AutoClose private Cluster cluster;
     private Load load;
+    private Member restored; // whose files were deleted; null before
 
     @BeforeAll
     void prepare() throws IOException {
@@ -59,27 +72,67 @@ class ClusterFaultIT {
         }
     }
 
-    @Test
-    void shouldLoseNothingWhateverHappensToItsNodes() throws Exception {
-        // given
+    /** The steps share one cluster and one load, whose record the last steps check. */
+    @TestFactory
+    List<DynamicTest> shouldLoseNothingWhateverHappensToItsNodes() throws Exception {
         load = new Load(cluster);
         load.awaitProgress(cluster.members());
+        return List.of(
+                step("the leader is killed", this::killLeaders),
+                step("a follower is cut off", this::cutOffFollower),
+                step("only the line between the leader and a follower fails", this::cutOneLine),
+                step("the leader is cut off", this::cutOffLeader),
+                step("two nodes are cut off", this::cutOffTwo),
+                step("the leader is suspended", this::holdLeaderStill),
+                step("packets are lost", this::losePackets),
+                step("the files of a member are deleted", this::deleteFilesOfAMember),
+                step("each acknowledged change is there once", this::verifyLoad),
+                step("the member whose files were deleted restarts", this::restartRestored));
+    }
 
-        // when
-        killLeaders();
-        cutOffFollower();
-        cutOffLeader();
-        cutOffTwo();
-        holdLeaderStill();
-        losePackets();
-        Member restored = deleteFilesOfAMember();
+    /** A step that fails ends its fault, so that the next ones still say something. */
+    private DynamicTest step(String name, Executable body) {
+        return dynamicTest(
+                name,
+                () -> {
+                    try {
+                        assertTimeoutPreemptively(STEP_WITHIN, body);
+                    } catch (TestAbortedException skipped) {
+                        throw skipped;
+                    } catch (Exception | AssertionError failure) {
+                        AssertionError named = new AssertionError(name + ": " + failure, failure);
+                        endFaults(named);
+                        throw named;
+                    }
+                });
+    }
 
-        // then
+    private void endFaults(AssertionError failure) {
+        for (Member member : cluster.members()) {
+            try {
+                member.host().plugIn();
+                member.host().lose(0);
+                if (member.isRunning()) {
+                    Member.signal(member.daemon().process(), "CONT");
+                } else {
+                    member.start();
+                }
+            } catch (IOException | RuntimeException | AssertionError also) {
+                failure.addSuppressed(also);
+            }
+        }
+    }
+
+    private void verifyLoad() throws Exception {
         load.awaitProgress(cluster.members());
         load.stop();
         load.verify();
         System.out.printf("ClusterFaultIT: %d changes held%n", load.acknowledgedCount());
         HistoryFile.write(ClusterFaultIT.class, load.history());
+    }
+
+    private void restartRestored() throws Exception {
+        assumeTrue(restored != null, "no files were deleted");
         restored.stop();
         restored.start();
         cluster.awaitQuorate();
@@ -118,14 +171,14 @@ class ClusterFaultIT {
         }
     }
 
-    private Member deleteFilesOfAMember() throws Exception {
+    private void deleteFilesOfAMember() throws Exception {
         Member member = cluster.others(cluster.awaitLeader()).get(0);
         load.meet(() -> member.daemon().deleteData("*"));
         load.awaitProgress(cluster.members());
         Until.holds(
                 "its files are back",
                 () -> member.status().database().mended().contains("no change is lost"));
-        return member;
+        restored = member;
     }
 
     private void killLeaders() throws Exception {
@@ -153,6 +206,46 @@ class ClusterFaultIT {
         follower.host().plugIn();
         load.awaitProgress(cluster.members());
         tellLongestCall("a follower cut off");
+    }
+
+    /** The third node reaches both, and so answers the pre-votes of the one that is cut off. */
+    private void cutOneLine() throws Exception {
+        Member leader = cluster.awaitLeader();
+        Member follower = cluster.others(leader).get(0);
+        Member third = cluster.others(leader).get(1);
+        assumeTrue(follower.host().lose(0), "nftables is missing");
+        load.meet(
+                () ->
+                        assertTrue(
+                                follower.host().ignore(leader.host())
+                                        && leader.host().ignore(follower.host())));
+        // On a busy machine the third may be elected meanwhile, and then all have quorum.
+        Until.holds(
+                "a node has no quorum, and Proxmox sees it as offline",
+                () -> isShutOut(follower, third) || isShutOut(leader, third) || third.isLeader());
+        load.awaitProgress(List.of(third));
+        cluster.members().forEach(member -> member.host().lose(0));
+        load.awaitProgress(cluster.members());
+        Until.holds("all are online", () -> !membersOn(third).contains("\"online\": 0"));
+        tellLongestCall("one line cut");
+    }
+
+    private static boolean isShutOut(Member cut, Member seeing) throws IOException {
+        // Proxmox tests quorum by this bit.
+        boolean isWritable =
+                Files.getPosixFilePermissions(cut.path("local"), LinkOption.NOFOLLOW_LINKS)
+                        .contains(PosixFilePermission.OWNER_WRITE);
+        return !isWritable
+                && membersOn(seeing)
+                        .lines()
+                        .anyMatch(
+                                line ->
+                                        line.contains(cut.name())
+                                                && line.contains("\"online\": 0"));
+    }
+
+    private static String membersOn(Member member) throws IOException {
+        return Files.readString(member.path(".members"));
     }
 
     private void cutOffLeader() throws Exception {
@@ -194,10 +287,9 @@ class ClusterFaultIT {
     }
 
     private void losePackets() throws Exception {
-        if (!cluster.members().stream().allMatch(member -> member.host().lose(LOSS_PERCENT))) {
-            System.out.println("ClusterFaultIT: packets cannot be lost here, nftables is missing");
-            return;
-        }
+        assumeTrue(
+                cluster.members().stream().allMatch(member -> member.host().lose(LOSS_PERCENT)),
+                "nftables is missing");
         load.meet(() -> load.awaitChanges(CHANGES_WITH_LOSS));
         linger();
         load.awaitProgress(cluster.members());

@@ -96,6 +96,15 @@ public final class Lan implements AutoCloseable {
             return filter("tcp dport %d drop".formatted(port));
         }
 
+        /**
+         * Drops what comes from another host, until {@code lose(0)}.
+         *
+         * @return whether this machine can do that
+         */
+        public boolean ignore(Host other) {
+            return filter("ip saddr %s drop".formatted(other.address()));
+        }
+
         private boolean filter(String rule) {
             String rules = "flush ruleset\n";
             if (!rule.isEmpty()) {
