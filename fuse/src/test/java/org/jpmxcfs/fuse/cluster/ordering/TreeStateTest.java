@@ -10,17 +10,33 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.InMemoryJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.MaterializerConfig;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.LockTable;
+import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.raft.node.ClusterConfig;
+import org.jpmxcfs.transport.raft.node.ClusterListener;
+import org.jpmxcfs.transport.raft.node.ClusterSequencer;
+import org.jpmxcfs.transport.raft.node.Links;
+import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.jpmxcfs.transport.raft.node.NodeEnvironment;
+import org.jpmxcfs.transport.raft.node.RollbackDetector;
+import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,6 +175,61 @@ class TreeStateTest {
         // then
         assertEquals(Outcome.refused(Refusal.FORBIDDEN), apply(2, unlock));
         assertEquals(1, materializer.tree().locks().size());
+    }
+
+    @Test
+    void shouldLetALockExpireAlthoughALeaderWasElectedJustBefore() throws Exception {
+        // given
+        nanos.set(LockTable.LIFETIME_NANOS);
+        ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+        try (ClusterSequencer leader = electOnlyVoter(loop)) {
+            assertEquals(Refusal.FORBIDDEN, leader.submit(UNLOCK_REQUEST).refusal());
+
+            // when
+            nanos.incrementAndGet();
+            leader.submit(UNLOCK_REQUEST);
+
+            // then
+            assertNull(materializer.tree().find(LOCK));
+        } finally {
+            loop.shutdown();
+        }
+    }
+
+    private ClusterSequencer electOnlyVoter(ScheduledExecutorService loop) throws IOException {
+        Path mark = directory.resolve("mark.json");
+        List<Member> voters = List.of(new Member(2, "node2", "127.0.0.1", 5410, true));
+        MarkFile.found(mark, new SnapshotMetadata(journal.lastIndex(), 1, voters));
+        journal.saveBallot(new Ballot(1, 0));
+        ClusterSequencer sequencer =
+                new ClusterSequencer(
+                        new ClusterConfig(
+                                2, directory, Durability.BATCH, TimeUnit.MINUTES.toNanos(1)),
+                        journal,
+                        state,
+                        MarkFile.open(mark),
+                        RollbackDetector.open(
+                                directory.resolve("note"),
+                                directory.resolve("note.stopped"),
+                                directory.resolve("noted"),
+                                journal,
+                                false),
+                        loop,
+                        NodeEnvironment.ofMachine());
+        sequencer.start(new NoLinks(), new ClusterListener() {});
+        Until.holds("it is elected", sequencer::isQuorate);
+        return sequencer;
+    }
+
+    private static final class NoLinks implements Links {
+        @Override
+        public void connect(List<Member> others) {}
+
+        @Override
+        public void send(int to, Message message) {}
+
+        @Override
+        public void flush() {}
     }
 
     @Test

@@ -369,7 +369,9 @@ final class ReplicaLoop {
     /** Reports a failure with a delay, so that a repeated failure costs little. */
     private void stepLater(Input input, long millis) {
         Replica asking = replica;
-        loop.schedule(() -> runFor(asking, () -> step(input)), millis, TimeUnit.MILLISECONDS);
+        var unused =
+                loop.schedule(
+                        () -> runFor(asking, () -> step(input)), millis, TimeUnit.MILLISECONDS);
     }
 
     // --- after each batch of inputs -------------------------------------------------------------
@@ -539,7 +541,7 @@ final class ReplicaLoop {
 
     private void resumeLater() {
         ReplicaStorage failed = storage;
-        loop.schedule(() -> resume(failed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = loop.schedule(() -> resume(failed), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void resume(ReplicaStorage failed) {
