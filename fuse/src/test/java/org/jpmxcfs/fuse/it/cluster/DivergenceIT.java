@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.fuse.status.OrderStatus;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -113,7 +114,13 @@ class DivergenceIT {
         restored.start();
 
         // then they take no change
-        Until.holds("they are linked", () -> missing.status().order().onlineCount() == 2);
+        Until.holds(
+                "they are linked",
+                () ->
+                        missing.status().order().members().stream()
+                                        .filter(OrderStatus.Member::isLinked)
+                                        .count()
+                                == 2);
         assertFalse(takes(missing), "a change was taken");
         assertFalse(takes(restored), "a change was taken");
 
