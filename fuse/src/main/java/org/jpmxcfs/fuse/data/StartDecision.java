@@ -47,11 +47,11 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                     isMember
                             ? ofMember(found, found.ownCluster().get())
                             : refused(
-                                    "--engine=netty: this node is in no such cluster; make one with 'jpmxcfs cluster create', or enter one with 'jpmxcfs cluster join'");
+                                    "--engine=raft: this node is in no Raft cluster; make one with 'jpmxcfs cluster create', or enter one with 'jpmxcfs cluster join'");
             case COROSYNC ->
                     isMember
                             ? refused(
-                                    "--engine=corosync: this node is a member of a cluster of its own; leave it first with 'jpmxcfs cluster leave --to-local'")
+                                    "--engine=corosync: this node is a member of a Raft cluster; leave it first with 'jpmxcfs cluster leave --to-local'")
                             : ofFiles(found);
             case AUTO -> isMember ? ofMember(found, found.ownCluster().get()) : ofFiles(found);
         };

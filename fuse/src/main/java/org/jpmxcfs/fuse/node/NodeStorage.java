@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
@@ -181,7 +180,7 @@ final class NodeStorage extends NodePart {
         if (isOutdated) {
             notices.accept(
                     "--engine=%s has no effect, since the cluster has changed its engine while it ran: remove the option"
-                            .formatted(asked.name().toLowerCase(Locale.ROOT)));
+                            .formatted(asked.word()));
         }
         return isOutdated ? Engine.AUTO : asked;
     }

@@ -86,11 +86,11 @@ public final class MountCommand extends PrintingCommand {
 
     @Option(
             names = "--engine",
-            paramLabel = "auto|corosync|netty|local",
+            paramLabel = "auto|corosync|raft|local",
             defaultValue = "auto",
             description =
-                    "What orders changes: the groups of a Corosync cluster, a cluster of"
-                            + " 'jpmxcfs cluster', or this node alone; auto goes by the data directory"
+                    "What orders changes: Corosync, Raft (also called netty),"
+                            + " or this node alone; auto goes by the data directory"
                             + " (default: ${DEFAULT-VALUE}).")
     private Engine engine;
 

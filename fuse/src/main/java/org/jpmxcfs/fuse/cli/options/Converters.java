@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Stack;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,10 +52,10 @@ public final class Converters {
         registerConstants(line, Binding.class);
         registerConstants(line, ChmodPolicy.class);
         registerConstants(line, Durability.class);
-        registerConstants(line, Engine.class);
         registerConstants(line, Part.class);
         registerConstants(line, Risk.class);
-        return line.registerConverter(Moment.class, Converters::moment)
+        return line.registerConverter(Engine.class, Converters::engine)
+                .registerConverter(Moment.class, Converters::moment)
                 .registerConverter(History.class, Converters::history)
                 .registerConverter(InetSocketAddress.class, Converters::listenAddress)
                 .registerConverter(Duration.class, Converters::validity);
@@ -64,12 +65,18 @@ public final class Converters {
         line.registerConverter(type, word -> constant(word, type.getEnumConstants()));
     }
 
+    private static Engine engine(String word) {
+        return word.equals("netty") ? Engine.NETTY : constant(word, Engine.values(), Engine::word);
+    }
+
     /** The constant of an enum with this name, in lower case and with hyphens. */
     private static <E> E constant(String word, E[] constants) {
-        List<String> words =
-                Stream.of(constants)
-                        .map(one -> one.toString().toLowerCase(Locale.ROOT).replace('_', '-'))
-                        .toList();
+        return constant(
+                word, constants, one -> one.toString().toLowerCase(Locale.ROOT).replace('_', '-'));
+    }
+
+    private static <E> E constant(String word, E[] constants, Function<E, String> wordOf) {
+        List<String> words = Stream.of(constants).map(wordOf).toList();
         if (!words.contains(word)) {
             throw new TypeConversionException(
                     "give one of '%s', not '%s'".formatted(String.join("', '", words), word));

@@ -60,7 +60,7 @@ import org.jpmxcfs.transport.raft.node.MarkFile;
 public record NodeSeparation(
         Path root, DataDirectory data, Instant now, Consumer<String> progress) {
     private static final Pattern CLUSTER_ENGINE =
-            Pattern.compile("--engine[= ](corosync|netty)", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("--engine[= ](corosync|raft|netty)", Pattern.CASE_INSENSITIVE);
     private static final String HOST_CONF = "etc/corosync/corosync.conf";
     private static final List<String> COROSYNC = List.of("var/lib/corosync", "etc/corosync");
 

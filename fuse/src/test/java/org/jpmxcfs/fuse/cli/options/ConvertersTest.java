@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.transport.Durability;
 import org.junit.jupiter.api.Test;
@@ -109,5 +110,21 @@ class ConvertersTest {
         for (String wrong : List.of("", "journal", "syslog:", "syslog:run/audit")) {
             assertThrows(TypeConversionException.class, () -> socket.convert(wrong), wrong);
         }
+    }
+
+    @Command
+    static final class WithEngine {
+        @Option(names = "--engine")
+        Engine engine;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "netty"})
+    void shouldKnowRaftByBothNames(String word) {
+        WithEngine command = new WithEngine();
+
+        Converters.register(new CommandLine(command)).parseArgs("--engine=" + word);
+
+        assertEquals(Engine.NETTY, command.engine);
     }
 }
