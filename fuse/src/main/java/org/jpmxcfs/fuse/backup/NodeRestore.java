@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.backup.Manifest.Kind;
@@ -237,7 +238,7 @@ public final class NodeRestore {
         ClusterIdentity old = member().load();
         LinkIdentity link = old.link();
         Member self = new Member(link.nodeId(), link.nodeName(), old.address(), old.port(), true);
-        NewCluster.ofStoppedNode(data, self, true, name, progress::accept);
+        NewCluster.ofStoppedNode(data, self, List.of(), true, name, progress::accept);
         progress.accept(
                 "%s is now the only node of the new cluster %s".formatted(self.name(), name));
     }

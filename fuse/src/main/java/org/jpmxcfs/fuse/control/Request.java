@@ -104,10 +104,17 @@ public sealed interface Request<R extends Record> {
     }
 
     /**
-     * Connects to members at other addresses, until the cluster has agreed on new ones.
+     * Lets the members try other addresses, in addition to those of corosync.conf.
      *
-     * @param addresses by the name of the member
+     * @param addresses by the name of the member; none to end the attempt
      */
     @JsonTypeName("connect")
     record Connect(Map<String, String> addresses) implements Request<Done> {}
+
+    /** Asks who is not reached at the addresses of a {@link Connect} so far. */
+    @JsonTypeName("check-addresses")
+    record CheckAddresses(Map<String, String> addresses) implements Request<Unreached> {}
+
+    /** One line for each address at which a member does not reach another. */
+    record Unreached(List<String> lines) {}
 }

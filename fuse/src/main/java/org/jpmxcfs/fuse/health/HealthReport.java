@@ -144,6 +144,7 @@ public final class HealthReport {
         if (member.lag() != null && member.lag() > LAG_ENTRIES_MAX) {
             add(Level.WARNING, "%s lags by %d entries".formatted(name, member.lag()));
         }
+        member.linksDown().forEach(text -> add(Level.WARNING, text));
         member.clockTrouble().ifPresent(text -> add(Level.WARNING, text));
         Long certificateEnd = member.report().certificateEndTime();
         if (certificateEnd != null) {

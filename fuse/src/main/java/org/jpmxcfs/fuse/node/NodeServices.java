@@ -141,6 +141,10 @@ final class NodeServices extends NodePart {
         handlers.carryOut(Request.MoveLeader.class, request -> engine.ordering().moveLeader());
         handlers.carryOut(
                 Request.Connect.class, request -> engine.ordering().connectAt(request.addresses()));
+        handlers.answer(
+                Request.CheckAddresses.class,
+                request ->
+                        new Request.Unreached(engine.ordering().obstaclesAt(request.addresses())));
         handlers.requireComplete();
     }
 

@@ -99,6 +99,7 @@ public record OrderStatus(
      *     is behind
      * @param linkTrouble why this node cannot reach it; null if unknown, or if it can
      * @param kind {@code witness} or {@code standby}; null for a node
+     * @param links its addresses in the order of priority, and their state; none with Corosync
      */
     public record Member(
             String name,
@@ -115,12 +116,14 @@ public record OrderStatus(
             String digest,
             Long clockAheadMillis,
             String linkTrouble,
-            String kind) {
+            String kind,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> links) {
         /** Times of files are whole seconds, and locks live for 120. */
         private static final long CLOCK_DIFFERENCE_MILLIS_MAX = 2_000;
 
         public Member {
             report = report == null ? MemberReport.NONE : report;
+            links = links == null ? List.of() : List.copyOf(links);
         }
 
         /** A member of which only this is known. */
@@ -147,7 +150,16 @@ public record OrderStatus(
                     null,
                     clockAheadMillis,
                     linkTrouble,
-                    null);
+                    null,
+                    List.of());
+        }
+
+        /** One line for each link that is down although the member is online. */
+        public List<String> linksDown() {
+            return links.stream()
+                    .filter(link -> online && link.trouble() != null)
+                    .map(link -> link.describe(name))
+                    .toList();
         }
 
         /** That its clock and this node's differ by more than they may, and by how much. */
@@ -187,6 +199,22 @@ public record OrderStatus(
 
         boolean hasDigestOf(long index) {
             return digestIndex != null && digestIndex == index;
+        }
+    }
+
+    /**
+     * One of the redundant links to a member.
+     *
+     * @param link its number in corosync.conf
+     * @param address null if the member has none on this link
+     * @param up whether it connects this node with the member; null if this node does not use it
+     * @param trouble why it is down; null if it is not, or that is not known yet
+     */
+    public record Link(int link, String address, Boolean up, String trouble) {
+        private String describe(String member) {
+            return address == null
+                    ? "%s is not on link %d: %s".formatted(member, link, trouble)
+                    : "link %d to %s (%s) is down: %s".formatted(link, member, address, trouble);
         }
     }
 

@@ -200,6 +200,17 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldWarnOfALinkThatIsDown() throws Exception {
+        add(
+                "{'members':[{'name':'node2','online':true,'links':[{'link':0,'address':'a','up':true},"
+                        + "{'link':1,'address':'b','up':false,'trouble':'no answer'}]}]}");
+
+        assertEquals(
+                List.of(new Finding(Level.WARNING, "link 1 to node2 (b) is down: no answer")),
+                report.findings());
+    }
+
+    @Test
     void shouldBeCriticalWhenNothingIsMountedOrTheDiskIsFull() {
         report.add(Level.CRITICAL, "/etc/pve: jpmxcfs is not mounted here");
         report.addRoom(1L << 20);

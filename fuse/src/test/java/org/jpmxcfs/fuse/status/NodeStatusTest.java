@@ -48,8 +48,22 @@ class NodeStatusTest {
         List<Member> members =
                 List.of(
                         new Member(
-                                "a", 1, "::1", 85, true, true, true, 0L, report, 0L, 7L, "beef", 6L,
-                                "late", "witness"),
+                                "a",
+                                1,
+                                "::1",
+                                85,
+                                true,
+                                true,
+                                true,
+                                0L,
+                                report,
+                                0L,
+                                7L,
+                                "beef",
+                                6L,
+                                "late",
+                                "witness",
+                                List.of(new OrderStatus.Link(1, "::2", false, "late"))),
                         Member.of("b", 4_000_000_000L, "", false, false, null, null));
         NodeStatus status = live(new OrderStatus(OrderStatus.Mode.RAFT, cluster, members));
 

@@ -13,8 +13,9 @@ sealed interface Frame {
      * @param name its node name, the same as in its certificate
      * @param incarnation random number that the sender drew at its start
      * @param port port on which the sender listens, for a receiver that does not know it
+     * @param path number of the {@link PeerPath} that was dialled
      */
-    record Hello(String clusterId, int nodeId, String name, long incarnation, int port)
+    record Hello(String clusterId, int nodeId, String name, long incarnation, int port, int path)
             implements Frame {}
 
     /** Accepts the node that dialled; fields as in {@link Hello}. */

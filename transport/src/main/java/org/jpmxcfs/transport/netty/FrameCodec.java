@@ -124,7 +124,7 @@ final class FrameCodec {
         } else if (frame instanceof Frame.Hello hello) {
             begin(HELLO, out).putLong(MAGIC).putShort((short) VERSION);
             putText(hello.clusterId(), out).putInt(hello.nodeId());
-            putText(hello.name(), out).put(UNUSED);
+            putText(hello.name(), out).put((byte) hello.path());
             out.putLong(hello.incarnation()).putInt(hello.port());
         } else if (frame instanceof Frame.Welcome welcome) {
             putText(welcome.clusterId(), begin(WELCOME, out)).putInt(welcome.nodeId());
@@ -230,7 +230,7 @@ final class FrameCodec {
         String clusterId = text(in);
         int nodeId = in.getInt();
         String name = text(in);
-        in.get(); // unused
+        int path = Byte.toUnsignedInt(in.get());
         long incarnation = in.getLong();
         int port = in.getInt();
         if (nodeId == 0 || name.isEmpty() || name.length() > Limits.LOG_NAME_BYTES_MAX) {
@@ -239,7 +239,10 @@ final class FrameCodec {
         if (port < 1 || port > PORT_MAX) {
             throw new MalformedException("port " + port);
         }
-        return new Frame.Hello(clusterId, nodeId, name, incarnation, port);
+        if (path > PeerPath.NUMBER_MAX) {
+            throw new MalformedException("path " + path);
+        }
+        return new Frame.Hello(clusterId, nodeId, name, incarnation, port, path);
     }
 
     private static Frame refused(ByteBuffer in) {

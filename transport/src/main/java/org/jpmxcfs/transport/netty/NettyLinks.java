@@ -1,13 +1,7 @@
 package org.jpmxcfs.transport.netty;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.transport.RareWarnings;
@@ -49,7 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class NettyLinks implements Links, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyLinks.class);
     private static final long CLOSE_SECONDS_MAX = 2;
-    private static final int BACKLOG = 256;
     private static final int NAMES_MAX = 1024;
 
     /** Limit for simultaneous handshakes: on a busy machine, more would all exceed their time. */
@@ -87,7 +81,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     final Set<PeerConnection> unidentified = new LinkedHashSet<>();
     long nanos; // time that this process was awake, as of the last tick
 
-    private final Channel server;
+    private final ListeningSockets sockets;
     private final Alarm nextTick;
     private long tickedNanos = System.nanoTime();
     private boolean isTickSoon;
@@ -97,7 +91,8 @@ public final class NettyLinks implements Links, AutoCloseable {
     private boolean hasMembers;
     private long lastLinkedNanos; // when any peer was last linked
     private List<Member> members = List.of(); // at the last call of connect()
-    private final Map<Member, Member> detours = new HashMap<>();
+    private Map<Integer, List<LinkAddress>> addresses = Map.of(); // by node id
+    private Map<Integer, List<LinkAddress>> detours = Map.of();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -124,33 +119,25 @@ public final class NettyLinks implements Links, AutoCloseable {
         this.tls = new Tls(identity);
         this.nextTick = new Alarm(this.loop, this::tick);
         dateTrouble().ifPresent(LOG::warn);
-        ChannelFuture bound =
-                new ServerBootstrap()
-                        .group(this.loop)
-                        .channel(NioServerSocketChannel.class)
-                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                        .childHandler(
-                                new ChannelInitializer<SocketChannel>() {
-                                    @Override
-                                    protected void initChannel(SocketChannel fresh) {
-                                        accept(fresh);
-                                    }
-                                })
-                        .bind(listen)
-                        .awaitUninterruptibly();
-        server = bound.channel();
-        if (!bound.isSuccess()) {
+        try {
+            sockets = new ListeningSockets(this.loop, listen, this::accept);
+        } catch (IOException e) {
             endThreads();
-            throw new IOException(
-                    "listening for other nodes on %s: %s; is another jpmxcfs running, or the address not of this machine?"
-                            .formatted(LinkText.address(listen), bound.cause().getMessage()),
-                    bound.cause());
+            throw e;
         }
-        LOG.info("listening for other nodes on {}", LinkText.address(address()));
     }
 
+    /** The address on which it began to listen. */
     public InetSocketAddress address() {
-        return (InetSocketAddress) server.localAddress();
+        return sockets.first();
+    }
+
+    /**
+     * Listens on these addresses and no others, unless it began on all. One that the machine does
+     * not have is used as soon as it has it. Any thread.
+     */
+    public void listenOn(Set<InetAddress> own) {
+        runOnLoop(() -> sockets.listenOn(own));
     }
 
     /** Why this node's own certificate does not fit its clock, in one line; empty if it does. */
@@ -164,44 +151,53 @@ public final class NettyLinks implements Links, AutoCloseable {
     public void connect(List<Member> others) {
         members = others;
         hasMembers = true;
-        if (others.stream().noneMatch(detours::containsKey)) {
-            detours.clear();
-        }
         Map<Integer, Member> wanted = new HashMap<>();
         others.stream()
                 .filter(member -> member.id() != identity.nodeId())
-                .forEach(member -> wanted.put(member.id(), detours.getOrDefault(member, member)));
+                .forEach(member -> wanted.put(member.id(), member));
         for (PeerLink peerLink : List.copyOf(byId.values())) {
-            Member member = wanted.get(peerLink.member().id());
-            if (member == null || !PeerLink.isSamePlace(peerLink.member(), member)) {
+            if (!wanted.containsKey(peerLink.member().id())) {
                 drop(peerLink);
-            } else {
-                peerLink.setMember(member); // it may have another name now
             }
         }
         for (Member member : wanted.values()) {
-            byId.computeIfAbsent(member.id(), id -> new PeerLink(this, member, true));
+            configure(byId.computeIfAbsent(member.id(), id -> new PeerLink(this, member)), member);
         }
         tick();
         tickSoon();
     }
 
     /**
-     * Connects to members at other addresses than the cluster has agreed on, until it has agreed on
-     * new ones: for nodes that cannot reach each other to do so.
+     * Says where members are reached, by node id. Any thread.
+     *
+     * @param configured addresses in the order of priority. A member without an entry is reached at
+     *     {@link Member#address}
+     * @param additional addresses that are dialled as well, and used where the others fail: to
+     *     check them, and for nodes that cannot reach each other to agree on them
      */
-    public void connectAt(List<Member> addresses) {
+    public void setAddresses(
+            Map<Integer, List<LinkAddress>> configured,
+            Map<Integer, List<LinkAddress>> additional) {
         runOnLoop(
                 () -> {
-                    detours.clear();
+                    addresses = configured;
+                    detours = additional;
+                    // Only those that it knows: connect() would end the link to an unknown leader.
                     for (Member member : members) {
-                        addresses.stream()
-                                .filter(other -> other.id() == member.id())
-                                .filter(other -> !PeerLink.isSamePlace(other, member))
-                                .forEach(other -> detours.put(member, other));
+                        PeerLink peerLink = byId.get(member.id());
+                        if (peerLink != null) {
+                            configure(peerLink, member);
+                        }
                     }
-                    connect(members);
+                    tickSoon();
                 });
+    }
+
+    private void configure(PeerLink peerLink, Member member) {
+        peerLink.configure(
+                member,
+                addresses.getOrDefault(member.id(), List.of(LinkAddress.of(member))),
+                detours.getOrDefault(member.id(), List.of()));
     }
 
     private void drop(PeerLink peerLink) {
@@ -265,17 +261,9 @@ public final class NettyLinks implements Links, AutoCloseable {
     /**
      * Returns the link to a node that has dialled without an {@link #objection}; adds it if new.
      */
-    PeerLink getOrAdd(Frame.Hello hello, InetAddress from) {
-        Member here =
-                new Member(
-                        hello.nodeId(), hello.name(), from.getHostAddress(), hello.port(), false);
-        PeerLink peerLink = byId.get(hello.nodeId());
-        if (peerLink != null
-                && !peerLink.isMember
-                && !PeerLink.isSamePlace(peerLink.member(), here)) {
-            drop(peerLink);
-        }
-        return byId.computeIfAbsent(here.id(), id -> new PeerLink(this, here, false));
+    PeerLink getOrAdd(Frame.Hello hello, String host) {
+        Member here = new Member(hello.nodeId(), hello.name(), host, hello.port(), false);
+        return byId.computeIfAbsent(here.id(), id -> new PeerLink(this, here));
     }
 
     // --- time -----------------------------------------------------------------------------------
@@ -321,17 +309,16 @@ public final class NettyLinks implements Links, AutoCloseable {
 
     /** Returns the time until more is to be dialled, up to that of an idle tick. */
     private long dialMissing() {
-        int securing = 0;
-        for (PeerLink peerLink : byId.values()) {
-            securing += peerLink.isSecuring() ? 1 : 0;
-        }
+        List<PeerPath> paths = new ArrayList<>();
+        byId.values().forEach(peerLink -> paths.addAll(peerLink.paths()));
+        long securing = paths.stream().filter(PeerPath::isSecuring).count();
         long restNanos = IDLE_TICK_NANOS;
-        for (PeerLink peerLink : byId.values()) {
-            if (securing < SECURING_MAX && peerLink.restNanos() <= 0) {
-                peerLink.dial();
+        for (PeerPath path : paths) {
+            if (securing < SECURING_MAX && path.restNanos() <= 0) {
+                path.dial();
                 securing++;
             }
-            restNanos = Math.min(restNanos, peerLink.restNanos());
+            restNanos = Math.min(restNanos, path.restNanos());
         }
         return restNanos;
     }
@@ -419,7 +406,7 @@ public final class NettyLinks implements Links, AutoCloseable {
     }
 
     private void closeAll() {
-        server.close();
+        sockets.close();
         List.copyOf(unidentified).forEach(connection -> connection.end(""));
         List.copyOf(byId.values()).forEach(this::drop);
         nextTick.clear();
@@ -434,7 +421,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the links are closed, nobody is told of a value", e);
+            LOG.debug("the links are closed", e);
         }
     }
 }

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.pki.Certificates;
@@ -44,7 +44,7 @@ import org.jpmxcfs.transport.raft.wire.Message;
  *   <li>The node that dialled sends {@link Frame.Hello}. The other one answers with {@link
  *       Frame.Welcome}, or with {@link Frame.Refused} and closes ({@link Stage#GREETING}).
  *   <li>Both send messages, published values and pings ({@link Stage#OPEN}).
- *   <li>Either closes it, or a ping has no answer ({@link Stage#ENDED}). {@link PeerLink} decides
+ *   <li>Either closes it, or a ping has no answer ({@link Stage#ENDED}). {@link PeerPath} decides
  *       when to dial again.
  * </ol>
  *
@@ -81,7 +81,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private final NettyLinks links;
     final boolean isDialled;
     private final FrameDecoder decoder = new FrameDecoder(FrameCodec.HELLO_BYTES_MAX);
-    private PeerLink peerLink; // null before an accepted connection is open
+    private PeerPath path; // null before an accepted connection is open
     private Channel channel; // null before a dialled connection has an address
     private InetSocketAddress from; // null if dialled
     private Stage stage = Stage.SECURING;
@@ -101,6 +101,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private long heardNanos;
     private long pingedNanos;
     private long messageNanos;
+    private boolean isRefused;
+
+    // By System.nanoTime(), since the time of the last tick is too coarse to compare paths.
+    private long exactHeardNanos;
+    private long exactMessageNanos;
 
     private PeerConnection(NettyLinks links, boolean isDialled) {
         this.links = links;
@@ -110,11 +115,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     // --- begin ----------------------------------------------------------------------------------
 
-    static PeerConnection dial(NettyLinks links, PeerLink peerLink) {
+    static PeerConnection dial(NettyLinks links, PeerPath path) {
         PeerConnection connection = new PeerConnection(links, true);
-        connection.peerLink = peerLink;
+        connection.path = path;
         connection
-                .resolve(peerLink.member())
+                .resolve(path.address())
                 .whenCompleteAsync(
                         (address, failure) -> {
                             if (failure != null) {
@@ -137,12 +142,12 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     }
 
     /** A host name is resolved on another thread, because an answer can take seconds. */
-    private CompletionStage<InetSocketAddress> resolve(Member to) {
-        boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(to.address()) != null;
+    private CompletionStage<InetSocketAddress> resolve(LinkAddress to) {
+        boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(to.host()) != null;
         Executor thread = isNumeric ? Runnable::run : links.resolver;
         try {
             return CompletableFuture.supplyAsync(
-                    () -> new InetSocketAddress(to.address(), to.port()), thread);
+                    () -> new InetSocketAddress(to.host(), to.port()), thread);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     new IOException("too many host names wait for the name service", e));
@@ -220,7 +225,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                             self.nodeId(),
                             self.nodeName(),
                             links.incarnation,
-                            links.address().getPort()));
+                            links.address().getPort(),
+                            knowsPaths() ? path.number : 0));
         }
     }
 
@@ -253,7 +259,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
             refuse(objection.get());
             return;
         }
-        peerLink = links.getOrAdd(hello, from.getAddress());
+        String host = from.getAddress().getHostAddress();
+        int number = knowsPaths() ? hello.path() : 0;
+        path = links.getOrAdd(hello, host).dialledOn(number, host, hello.port());
         LinkIdentity self = links.identity;
         sendNow(
                 new Frame.Welcome(
@@ -263,13 +271,14 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     private void receiveAnswer(Frame frame) {
         if (frame instanceof Frame.Refused refused) {
+            isRefused = true;
             end("it refuses this node: " + RareWarnings.oneLine(Names.toText(refused.text())));
         } else if (!(frame instanceof Frame.Welcome welcome)) {
             end("it answered with a " + frame.getClass().getSimpleName());
         } else if (!welcome.clusterId().equals(links.identity.clusterId())) {
             end("it belongs to another cluster, " + welcome.clusterId());
-        } else if (welcome.nodeId() != peerLink.member().id()
-                || !certifiedNames.contains(peerLink.member().name())
+        } else if (welcome.nodeId() != path.peer.member().id()
+                || !certifiedNames.contains(path.peer.member().name())
                 || !certifiedNames.contains(welcome.name())) {
             end(
                     "there is node %s with id %d; is the address in corosync.conf right?"
@@ -287,7 +296,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         decoder.allow(FrameCodec.FRAME_BYTES_MAX);
         heardNanos = stageNanos;
         pingedNanos = stageNanos - LinkSettings.QUIET_NANOS;
-        peerLink.onOpened(this, incarnation);
+        exactHeardNanos = System.nanoTime();
+        path.peer.onOpened(path, this, incarnation);
         tick(); // sends a ping: a peer that has accepted a connection waits for a frame
     }
 
@@ -311,7 +321,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                         links.loop);
     }
 
-    // --- what PeerLink asks ---------------------------------------------------------------------
+    // --- what path and peer ask -----------------------------------------------------------------
 
     boolean isOpen() {
         return stage == Stage.OPEN;
@@ -326,10 +336,29 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return isDialled || hasReceived;
     }
 
+    /** Whether the peer has ended it with a refusal. */
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    /** Whether the version of the peer keeps a connection on each path. */
+    boolean knowsPaths() {
+        return Tls.knowsPaths(tls());
+    }
+
+    boolean isSilentFor(long nanos) {
+        return System.nanoTime() - exactHeardNanos >= nanos;
+    }
+
+    /** Whether another connection was heard so long after this one began to wait for an answer. */
+    boolean isOvertakenBy(PeerConnection other, long nanos) {
+        return isMessagePending && other.exactHeardNanos - exactMessageNanos >= nanos;
+    }
+
     // --- send -----------------------------------------------------------------------------------
 
     /** Whether a message is small and must not wait behind others. */
-    private static boolean isUrgent(Message message) {
+    static boolean isUrgent(Message message) {
         return message instanceof Message.Heartbeat
                 || message instanceof Message.HeartbeatReply
                 || message instanceof Message.VoteRequest
@@ -360,9 +389,14 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 links.unflushed.add(this);
             }
         }
+        expectAnswer();
+    }
+
+    private void expectAnswer() {
         if (!isMessagePending) {
             isMessagePending = true;
             messageNanos = links.nanos;
+            exactMessageNanos = System.nanoTime();
         }
     }
 
@@ -373,6 +407,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
     void sendValues(Iterable<String> keys) {
         keys.forEach(unsentKeys::add);
+        if (path.peer.hasSeveralPaths()) {
+            expectAnswer(); // so that values do not wait on a dead path for its next idle ping
+        }
         sendQueued();
     }
 
@@ -452,30 +489,31 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         noteAlive();
         try {
             if (frame instanceof Frame.Carried carried) {
-                links.listener.received(peerLink.member().id(), carried.message());
+                links.listener.received(path.peer.member().id(), carried.message());
             } else if (frame instanceof Frame.Value value) {
-                links.listener.published(peerLink.member().id(), value.key(), value.value());
+                links.listener.published(path.peer.member().id(), value.key(), value.value());
             } else if (frame instanceof Frame.Ping ping) {
                 answer(ping);
             } else if (frame instanceof Frame.Pong pong) {
                 isPingPending = false;
-                peerLink.onRoundTrip(System.nanoTime() - pong.nanos());
+                path.peer.onRoundTrip(System.nanoTime() - pong.nanos());
             } else {
                 misplaced(frame);
             }
         } catch (RuntimeException e) {
             String event = frame instanceof Frame.Value ? "a published value" : "a message";
-            peerLink.logListenerFailure(event, e);
+            path.peer.logListenerFailure(event, e);
         }
     }
 
     private void noteAlive() {
         if (!hasReceived) {
             hasReceived = true;
-            peerLink.scheduleReview();
+            path.peer.scheduleReview();
         }
         isMessagePending = false;
         heardNanos = links.nanos;
+        exactHeardNanos = System.nanoTime();
     }
 
     private void answer(Frame.Ping ping) {
@@ -546,8 +584,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
             channel.close();
         }
         links.unidentified.remove(this);
-        if (peerLink != null) {
-            peerLink.onEnded(this, openNanos, why);
+        if (path != null) {
+            path.onEnded(this, openNanos, why);
         }
         if (!isDialled && !why.isEmpty()) {
             links.log.warn(from.getAddress(), "connection from " + peerText() + " closed: " + why);

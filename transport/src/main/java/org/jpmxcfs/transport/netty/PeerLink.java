@@ -1,29 +1,35 @@
 package org.jpmxcfs.transport.netty;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
-import org.jpmxcfs.transport.RareWarnings;
+import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another node and the connection to it. The node with the lower id dials; the other one does so,
- * too, when there was no connection for {@link LinkSettings#patienceNanos}, because a firewall may
- * let only one of them through. If both have dialled, the higher one closes its connection. For the
- * loop thread.
+ * Another node and the paths to it, one for each link of the cluster. For the loop thread.
+ *
+ * <p>Every path keeps a connection, so that the loss of one costs no handshake. Messages take the
+ * first path that answers. While that one is silent, urgent messages take all paths, and their
+ * answers show which one works. Thus a lost link costs one heartbeat, and no election.
  */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-    /** After a connection that lived this long, pauses are short again. */
-    private static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Silence of a path after which urgent messages take all: a heartbeat is overdue by then. */
+    private static final long DOUBT_NANOS = RaftSettings.HEARTBEAT_NANOS * 6 / 5;
 
-    private static final int DOUBLINGS_MAX = 20;
+    /** A path is passed over if another one was heard so long after its own answer became due. */
+    private static final long OVERTAKEN_NANOS = RaftSettings.HEARTBEAT_NANOS * 2 / 3;
 
     /**
      * After as many interruptions, each soon after the last, the link counts as up only when it has
@@ -36,15 +42,14 @@ final class PeerLink {
 
     private final NettyLinks links;
     private Member member;
-    final boolean isMember;
-    private final boolean isLower; // whether this node has the lower id
-    private final List<PeerConnection> connections = new ArrayList<>(); // the newest open one last
-    private long dialAtNanos;
-    private int failures;
+    private boolean isMember; // known to be a member, and not only to be of this cluster
+    final boolean isLower; // whether this node has the lower id
+    private List<PeerPath> paths = List.of(); // in the order of priority
+    private PeerPath valuePath; // has all published values; null while no path is open
+    private boolean isSinglePath; // the peer closes one connection when it accepts another
     private boolean hasIncarnation;
     private long incarnation; // random number of the newest start
     private long roundTripNanos;
-    private String fault = "";
     private boolean linked; // messages pass both ways
     private long linkedAtNanos; // when that has changed
     private int interruptions;
@@ -52,17 +57,11 @@ final class PeerLink {
     private boolean reviewDue;
     private boolean closed;
 
-    /**
-     * A link without a connection.
-     *
-     * @param isMember whether the node is known to be a member, and not only to be of this cluster
-     */
-    PeerLink(NettyLinks links, Member member, boolean isMember) {
+    /** A peer without a path. */
+    PeerLink(NettyLinks links, Member member) {
         this.links = links;
         this.member = member;
-        this.isMember = isMember;
         this.isLower = Integer.compareUnsigned(links.identity.nodeId(), member.id()) < 0;
-        this.dialAtNanos = links.nanos + (isLower ? 0 : links.settings.patienceNanos());
         publishStatus();
     }
 
@@ -70,53 +69,77 @@ final class PeerLink {
         return member;
     }
 
-    void setMember(Member renamed) {
-        member = renamed;
-    }
-
     /** Whether messages pass both ways, as of the last review, and are likely to go on. */
     boolean isUp() {
         return up;
     }
 
-    static boolean isSamePlace(Member one, Member other) {
-        return one.address().equals(other.address()) && one.port() == other.port();
+    // --- paths ----------------------------------------------------------------------------------
+
+    /**
+     * The peer is a member with these addresses. Connections to addresses that stay are kept.
+     *
+     * @param addresses in the order of priority
+     */
+    void configure(Member renamed, List<LinkAddress> addresses, List<LinkAddress> detours) {
+        member = renamed;
+        isMember = true;
+        Map<PeerPath, LinkAddress> wanted = new LinkedHashMap<>();
+        addresses.forEach(address -> wanted.put(path(address.link()), address));
+        detours.forEach(detour -> wanted.put(path(PeerPath.FIRST_DETOUR + detour.link()), detour));
+        paths.forEach(path -> wanted.putIfAbsent(path, null));
+        paths = List.copyOf(wanted.keySet());
+        wanted.forEach(PeerPath::setAddress);
+        chooseValuePath();
+        publishStatus();
+    }
+
+    /** The path on which the peer has dialled. If it is no known member, it is dialled there. */
+    PeerPath dialledOn(int number, String host, int port) {
+        PeerPath path = path(number);
+        if (!isMember && !path.isDetour()) {
+            path.setAddress(new LinkAddress(number, host, port));
+        }
+        return path;
+    }
+
+    private PeerPath path(int number) {
+        for (PeerPath path : paths) {
+            if (path.number == number) {
+                return path;
+            }
+        }
+        PeerPath added = new PeerPath(links, this, number);
+        paths = Stream.concat(paths.stream(), Stream.of(added)).toList();
+        return added;
+    }
+
+    List<PeerPath> paths() {
+        return paths;
+    }
+
+    boolean hasSeveralPaths() {
+        return paths.size() > 1;
+    }
+
+    /** A peer that keeps one connection is dialled if there is none, or to try a detour. */
+    boolean mayDial(PeerPath path) {
+        return !isSinglePath
+                || paths.stream()
+                        .filter(other -> other != path && other.open() != null)
+                        .allMatch(other -> path.isDetour() && !other.isDetour());
     }
 
     // --- connections ----------------------------------------------------------------------------
 
     void tick() {
-        for (PeerConnection connection : List.copyOf(connections)) {
-            if (isRedundant(connection)) {
-                connection.end("");
-            } else {
-                connection.tick();
-            }
+        paths.forEach(PeerPath::tick);
+        if (hasSeveralPaths() && paths.stream().anyMatch(PeerPath::isUnused)) {
+            paths = paths.stream().filter(path -> !path.isUnused()).toList();
         }
         if (linked && !up) {
             review();
         }
-    }
-
-    /** Time until the peer is to be dialled; unlimited while there is a connection. */
-    long restNanos() {
-        return connections.isEmpty() ? dialAtNanos - links.nanos : Long.MAX_VALUE;
-    }
-
-    void dial() {
-        connections.add(PeerConnection.dial(links, this));
-    }
-
-    /** Whether a handshake is under way. Open connections come after one that is not. */
-    boolean isSecuring() {
-        return !connections.isEmpty() && connections.get(0).isSecuring();
-    }
-
-    private boolean isRedundant(PeerConnection own) {
-        return !isLower
-                && own.isDialled
-                && own.isOpen() // the peer would log an aborted handshake
-                && connections.stream().anyMatch(other -> !other.isDialled && other.isConfirmed());
     }
 
     /**
@@ -125,81 +148,93 @@ final class PeerLink {
      *
      * @param newest random number of the peer's start
      */
-    void onOpened(PeerConnection fresh, long newest) {
+    void onOpened(PeerPath path, PeerConnection fresh, long newest) {
         boolean isRestarted = hasIncarnation && newest != incarnation;
         hasIncarnation = true;
         incarnation = newest;
-        for (PeerConnection earlier : List.copyOf(connections)) {
-            boolean isReplaced = !earlier.isDialled && !fresh.isDialled;
-            if (earlier != fresh && earlier.isOpen() && (isRestarted || isReplaced)) {
-                earlier.end("");
-            }
-        }
-        connections.remove(fresh);
+        isSinglePath = !fresh.knowsPaths();
         if (isRestarted) {
+            path.detach(fresh); // so that the listener learns of the interruption
+            paths.forEach(PeerPath::endOpen);
             review();
             notify("the restart", () -> links.listener.restarted(member.id()));
         }
-        connections.add(fresh);
-        fresh.sendValues(links.values.keySet());
-        scheduleReview();
-    }
-
-    /**
-     * A connection has ended, or could not be established.
-     *
-     * @param why empty if it was closed on purpose
-     */
-    void onEnded(PeerConnection ended, long openNanos, String why) {
-        connections.remove(ended);
-        boolean isFailure = ended.isDialled && !why.isEmpty();
-        failures = openNanos > GOOD_NANOS || !isFailure ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
-        // Where this node has dialled, the peer may be unable to.
-        boolean isLeftToPeer = !isLower && !ended.isDialled && openNanos > 0;
-        dialAtNanos = links.nanos + (isLeftToPeer ? links.settings.patienceNanos() : pauseNanos());
-        if (isFailure && !closed) {
-            fault = RareWarnings.oneLine(why);
-            publishStatus();
-            links.log.warn(member.id(), "no link to " + text() + ": " + why + "; trying again");
+        path.onOpened(fresh);
+        if (path == valuePath) {
+            fresh.sendValues(links.values.keySet());
         }
+        chooseValuePath();
         scheduleReview();
     }
 
-    private long pauseNanos() {
-        long doubled = LinkSettings.RETRY_NANOS_MIN << Math.max(0, failures - 1);
-        long longest = Math.min(doubled, LinkSettings.RETRY_NANOS_MAX);
-        return longest / 2 + links.random.nextLong(longest / 2 + 1);
+    void onEnded() {
+        chooseValuePath();
+        scheduleReview();
     }
 
     void close() {
         closed = true;
-        List.copyOf(connections).forEach(connection -> connection.end(""));
+        paths.forEach(PeerPath::close);
         links.status.remove(member.id());
-        links.log.forget(member.id());
         scheduleReview();
     }
 
     // --- messages -------------------------------------------------------------------------------
 
-    /**
-     * Sends a message on the newest open connection. Without one, or if too much waits there, it is
-     * lost.
-     */
+    /** Sends a message. Without an open connection, or if too much waits there, it is lost. */
     void send(Message message) {
-        for (int i = connections.size() - 1; i >= 0; i--) {
-            if (connections.get(i).isOpen()) {
-                connections.get(i).send(message);
-                return;
+        PeerConnection chosen = firstAnswering();
+        if (chosen == null) {
+            return;
+        }
+        chosen.send(message);
+        if (hasSeveralPaths()
+                && PeerConnection.isUrgent(message)
+                && chosen.isSilentFor(DOUBT_NANOS)) {
+            for (PeerPath path : paths) {
+                PeerConnection other = path.open();
+                if (other != null && other != chosen) {
+                    other.send(message);
+                }
             }
         }
     }
 
-    /** Sends the values of changed keys on all connections: any may be closed soon. */
-    void sendValues(Iterable<String> keys) {
-        for (PeerConnection connection : connections) {
-            if (connection.isOpen()) {
-                connection.sendValues(keys);
+    /** Null only if no connection is open: nothing overtakes the one that was heard last. */
+    private PeerConnection firstAnswering() {
+        for (PeerPath path : paths) {
+            PeerConnection connection = path.open();
+            if (connection != null && !isOvertaken(connection)) {
+                return connection;
             }
+        }
+        return null;
+    }
+
+    private boolean isOvertaken(PeerConnection connection) {
+        for (PeerPath path : paths) {
+            PeerConnection other = path.open();
+            if (other != null && connection.isOvertakenBy(other, OVERTAKEN_NANOS)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Sends the values of changed keys. They keep to one path, so that they stay in order. */
+    void sendValues(Iterable<String> keys) {
+        if (valuePath != null) {
+            valuePath.sendValues(keys);
+        }
+    }
+
+    /** Takes the first open path for values, and repeats all there: some may have been lost. */
+    private void chooseValuePath() {
+        PeerPath first =
+                paths.stream().filter(path -> path.open() != null).findFirst().orElse(null);
+        if (first != valuePath && !closed) {
+            valuePath = first;
+            sendValues(links.values.keySet());
         }
     }
 
@@ -242,8 +277,7 @@ final class PeerLink {
         reviewDue = false;
         long now = links.nanos;
         boolean wasLinked = linked;
-        // An accepted connection counts only after the peer has sent data: it may be shutting down.
-        linked = !closed && connections.stream().anyMatch(c -> c.isOpen() && c.isConfirmed());
+        linked = !closed && paths.stream().anyMatch(PeerPath::passesMessages);
         if (linked != wasLinked) {
             if (wasLinked) {
                 interruptions = now - linkedAtNanos < STABLE_NANOS ? interruptions + 1 : 0;
@@ -254,28 +288,54 @@ final class PeerLink {
                 linked
                         && (interruptions < INTERRUPTIONS_MAX
                                 || now - linkedAtNanos >= STABLE_NANOS);
-        if (passes == up) {
+        boolean isChanged = passes != up;
+        up = passes;
+        publishStatus();
+        if (!isChanged) {
             return;
         }
-        up = passes;
-        fault = up ? "" : fault;
-        publishStatus();
         if (up) {
-            LOG.info("linked with {}", text());
-            links.log.forget(member.id());
+            PeerPath path =
+                    paths.stream().filter(PeerPath::passesMessages).findFirst().orElseThrow();
+            LOG.info("linked with {}", path.text());
+            links.log.forget(path);
         }
         notify("the link", () -> links.listener.changed(member.id(), up));
     }
 
     private void publishStatus() {
-        if (!closed) {
-            links.status.put(member.id(), new LinkStatus(up, roundTripNanos, up ? "" : fault));
+        if (closed) {
+            return;
         }
+        List<LinkStatus.Path> configured = new ArrayList<>();
+        List<LinkStatus.Path> detours = new ArrayList<>();
+        for (PeerPath path : paths) {
+            if (path.address() != null) {
+                (path.isDetour() ? detours : configured).add(path.status());
+            }
+        }
+        links.status.put(
+                member.id(),
+                new LinkStatus(
+                        up,
+                        roundTripNanos,
+                        up ? "" : faultOf(configured),
+                        !up && paths.stream().anyMatch(PeerPath::isRefused),
+                        isSinglePath,
+                        List.copyOf(configured),
+                        List.copyOf(detours)));
     }
 
-    private String text() {
-        InetSocketAddress address =
-                InetSocketAddress.createUnresolved(member.address(), member.port());
-        return member.name() + " (" + LinkText.address(address) + ")";
+    /** Why no path works; empty while one has not failed yet. */
+    private static String faultOf(List<LinkStatus.Path> paths) {
+        List<String> faults = paths.stream().map(LinkStatus.Path::fault).distinct().toList();
+        if (faults.contains("")) {
+            return "";
+        }
+        return faults.size() == 1
+                ? faults.get(0)
+                : paths.stream()
+                        .map(path -> "link " + path.address().link() + ": " + path.fault())
+                        .collect(Collectors.joining("; "));
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import javax.net.ssl.KeyManager;
@@ -24,11 +25,14 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 final class Tls implements AutoCloseable {
     static final String PROTOCOL = "TLSv1.3";
 
+    /** The protocol inside TLS in which two nodes keep a connection on each {@link PeerPath}. */
+    private static final String WITH_PATHS = "jpmxcfs/5";
+
     /**
-     * Name of the protocol inside TLS. Both nodes propose it in the handshake (ALPN, RFC 7301): a
-     * version with another protocol proposes both, and so works in one cluster with this one.
+     * The protocols that this version speaks, the best first; nodes agree on one in the handshake
+     * (ALPN, RFC 7301). The older one has the same frames, and one connection for two nodes.
      */
-    private static final String LINK_PROTOCOL = "jpmxcfs/4";
+    private static final List<String> LINK_PROTOCOLS = List.of(WITH_PATHS, "jpmxcfs/4");
 
     private static final int WAITING_MAX = 1024;
     private static final long CLOSE_MILLIS_MAX = 200;
@@ -58,13 +62,17 @@ final class Tls implements AutoCloseable {
         engine.setEnabledProtocols(new String[] {PROTOCOL});
         if (isDialled) {
             SSLParameters parameters = engine.getSSLParameters();
-            parameters.setApplicationProtocols(new String[] {LINK_PROTOCOL});
+            parameters.setApplicationProtocols(LINK_PROTOCOLS.toArray(String[]::new));
             engine.setSSLParameters(parameters);
         } else {
             engine.setWantClientAuth(true);
             // Without a common one the handshake goes on, and the answer to the greeting says so.
             engine.setHandshakeApplicationProtocolSelector(
-                    (any, offered) -> offered.contains(LINK_PROTOCOL) ? LINK_PROTOCOL : "");
+                    (any, offered) ->
+                            LINK_PROTOCOLS.stream()
+                                    .filter(offered::contains)
+                                    .findFirst()
+                                    .orElse(""));
         }
         SslHandler handler = new SslHandler(engine, handshakes);
         handler.setHandshakeTimeoutMillis(0); // the whole handshake has a limit elsewhere
@@ -113,7 +121,11 @@ final class Tls implements AutoCloseable {
     }
 
     static boolean hasCommonProtocol(SslHandler handler) {
-        return LINK_PROTOCOL.equals(handler.engine().getApplicationProtocol());
+        return LINK_PROTOCOLS.contains(String.valueOf(handler.engine().getApplicationProtocol()));
+    }
+
+    static boolean knowsPaths(SslHandler handler) {
+        return WITH_PATHS.equals(handler.engine().getApplicationProtocol());
     }
 
     @Override

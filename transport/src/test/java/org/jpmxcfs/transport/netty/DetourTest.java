@@ -1,10 +1,14 @@
 package org.jpmxcfs.transport.netty;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.transport.raft.node.LinkStatus;
 import org.junit.jupiter.api.Test;
 
 /** Nodes whose cluster has agreed on addresses where nobody listens. */
@@ -14,60 +18,54 @@ class DetourTest {
     private final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldReachMembersAtOtherAddressesUntilTheClusterAgreesOnNewOnes() throws IOException {
+    void shouldReachAMemberAtAnotherAddressUntilTheDetourEnds() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(cluster.identity(2))) {
             // given
-            one.connect(two);
-            two.connect(one);
-            one.awaitUp(2);
             one.connect(wrong(two));
             two.connect(wrong(one));
-            one.awaitDown(2);
-            two.awaitDown(1);
 
             // when
-            one.links.connectAt(List.of(one.member(), two.member()));
-            two.links.connectAt(List.of(one.member(), two.member()));
+            detour(two, one.member());
 
             // then also where a new leader names the members again
             one.awaitUp(2);
             two.awaitUp(1);
             one.connect(wrong(two));
             two.connect(wrong(one));
-            one.awaitUp(2);
-            two.awaitUp(1);
+            assertTrue(one.isUp(2));
 
-            // and when the cluster agrees on the right ones, and later on wrong ones again
-            one.connect(two);
-            two.connect(one);
-            one.awaitUp(2);
-            one.connect(wrong(two));
-            two.connect(wrong(one));
-
-            // then these are followed
+            // when / then
+            two.links.setAddresses(Map.of(), Map.of());
             one.awaitDown(2);
             two.awaitDown(1);
-            assertFalse(one.isUp(2));
         }
     }
 
     @Test
-    void shouldEndWhenTheClusterAgreesThoughOtherMembersStayWhereTheyAre() throws IOException {
+    void shouldCountADetourOnlyIfThisNodeHasDialledIt() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(cluster.identity(2))) {
-            Member three = new Member(3, "node3", "127.0.0.1", NOBODY, true);
-            one.connect(two.member(), three);
-            two.connect(wrong(one)); // so that only the first node can dial
-            one.awaitUp(2);
+            one.connect(wrong(two));
+            two.connect(wrong(one));
 
-            one.links.connectAt(List.of(one.member(), wrong(two), three));
-            one.awaitDown(2);
-            one.connect(wrong(two), three);
-            one.connect(two.member(), three);
+            detour(one, wrong(two));
+            detour(two, one.member());
 
             one.awaitUp(2);
+            Await.until("the right one is up", () -> detourOf(two, 1).isUp());
+            Await.until("the wrong one fails", () -> !detourOf(one, 2).fault().isEmpty());
+            assertFalse(detourOf(one, 2).isUp());
         }
+    }
+
+    private static void detour(TestNode node, Member to) {
+        node.links.setAddresses(Map.of(), Map.of(to.id(), List.of(LinkAddress.of(to))));
+        node.onLoop(() -> {});
+    }
+
+    private static LinkStatus.Path detourOf(TestNode node, int member) {
+        return node.links.status().get(member).detours().get(0);
     }
 
     private static Member wrong(TestNode node) {

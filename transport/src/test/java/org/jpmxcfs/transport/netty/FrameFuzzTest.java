@@ -215,7 +215,8 @@ class FrameFuzzTest {
                             1 + random.nextInt(1000),
                             "n" + text(),
                             random.nextLong(),
-                            1 + random.nextInt(65535));
+                            1 + random.nextInt(65535),
+                            random.nextInt(PeerPath.NUMBER_MAX + 1));
             case 1 -> new Frame.Welcome(text(), random.nextInt(), text(), random.nextLong());
             case 2 -> new Frame.Refused(text());
             case 3 -> new Frame.Ping(random.nextLong());

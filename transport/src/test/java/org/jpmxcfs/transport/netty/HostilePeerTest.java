@@ -213,7 +213,7 @@ class HostilePeerTest {
     void shouldRefuseAnotherVersionByNumber() throws IOException {
         LinkIdentity member = cluster.identity(2);
         try (RawLink link = RawTls.dial(one.port(), member)) {
-            byte[] hello = RawLink.bytes(new Frame.Hello(cluster.id, 2, "node2", 1, 9));
+            byte[] hello = RawLink.bytes(new Frame.Hello(cluster.id, 2, "node2", 1, 9, 0));
             ByteBuffer changed = ByteBuffer.wrap(hello).order(ByteOrder.LITTLE_ENDIAN);
             changed.putShort(17, (short) 77); // behind length, kind, checksum and magic number
             CRC32C crc = new CRC32C();

@@ -52,7 +52,7 @@ class ReleasedFramesTest {
 
     private static Frame frame(String kind) {
         return switch (kind) {
-            case "Hello" -> new Frame.Hello(CLUSTER, 2, "node2", 11, 5410);
+            case "Hello" -> new Frame.Hello(CLUSTER, 2, "node2", 11, 5410, 0);
             case "Welcome" -> new Frame.Welcome(CLUSTER, 2, "node2", 11);
             case "Refused" -> new Frame.Refused("no member");
             case "Ping" -> new Frame.Ping(5);

@@ -5,8 +5,10 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.broadcast.NodeAddress;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -23,11 +25,12 @@ public final class ListenOptions {
     @Option(
             names = "--address",
             paramLabel = "IP",
+            split = ",",
             description =
-                    "IP address or host name under which the other nodes reach this one (default:"
-                            + " what the host name resolves to, or else an address of this"
-                            + " machine).")
-    private String address;
+                    "IP address or host name under which the other nodes reach this one; repeat it"
+                            + " for redundant links, the preferred one first (default: what the"
+                            + " host name resolves to, or else an address of this machine).")
+    private List<String> addresses = List.of();
 
     @Option(
             names = "--port",
@@ -41,7 +44,7 @@ public final class ListenOptions {
             paramLabel = "IP",
             description =
                     "Address of this machine to listen on for them, 0.0.0.0 for all (default: the"
-                            + " one given as --address, else all).")
+                            + " ones given as --address, else all).")
     private String listen;
 
     public int port() throws UserException {
@@ -51,12 +54,13 @@ public final class ListenOptions {
         return port;
     }
 
-    /** The one address to listen on; empty for all of this machine. */
+    /** The first address to listen on; empty for all of this machine. */
     public Optional<String> listenAddress() throws UserException {
         if (listen != null && !isIp(listen)) {
             throw new UserException("'%s' is no IP address; give --listen=IP".formatted(listen));
         }
-        return Optional.ofNullable(listen == null ? address : listen)
+        return Optional.ofNullable(listen)
+                .or(() -> addresses.stream().findFirst())
                 .filter(ip -> isIp(ip) && !ALL.contains(ip));
     }
 
@@ -74,21 +78,30 @@ public final class ListenOptions {
         }
     }
 
-    /** The address that was given, or what the name of this node means in the network. */
-    public Optional<String> addressOf(String nodeName) throws UserException {
-        if (address != null && !CorosyncConf.isAddress(address)) {
-            throw new UserException(
-                    "'%s' is neither an IP address nor a host name; give --address=IP"
-                            .formatted(address));
+    /** The addresses that were given, or what the name of this node means in the network. */
+    public List<String> addressesOf(String nodeName) throws UserException {
+        for (String address : addresses) {
+            if (!CorosyncConf.isAddress(address)) {
+                throw new UserException(
+                        "'%s' is neither an IP address nor a host name; give --address=IP"
+                                .formatted(address));
+            }
         }
-        return Optional.ofNullable(address).or(() -> NodeAddress.of(nodeName));
+        if (addresses.size() > LinkAddress.LINKS_MAX
+                || Set.copyOf(addresses).size() < addresses.size()) {
+            throw new UserException(
+                    "give --address once for each link, with up to %d different addresses"
+                            .formatted(LinkAddress.LINKS_MAX));
+        }
+        return addresses.isEmpty() ? NodeAddress.of(nodeName).stream().toList() : addresses;
     }
 
     /** The same, or the first address of this machine that others may reach. */
-    public String requireAddressOf(String nodeName) throws IOException {
-        Optional<String> known = addressOf(nodeName);
-        return (known.isPresent() ? known : firstGlobal())
-                .orElseThrow(() -> new UserException(NO_ADDRESS));
+    public List<String> requireAddressesOf(String nodeName) throws IOException {
+        List<String> known = addressesOf(nodeName);
+        return known.isEmpty()
+                ? List.of(firstGlobal().orElseThrow(() -> new UserException(NO_ADDRESS)))
+                : known;
     }
 
     private static Optional<String> firstGlobal() throws IOException {

@@ -94,12 +94,12 @@ public record ClusterFiles(DataDirectory data) {
         }
     }
 
-    /** Has the node listen only on this address of its machine, from its next start on. */
+    /** Has the node listen on this address and its own in corosync.conf, from its next start on. */
     public void listenOn(String address) throws IOException {
         replace(LISTEN, address + "\n");
     }
 
-    /** The one address of this machine where the node listens; empty for all of them. */
+    /** The address on which the node begins to listen; empty for all of them. */
     public Optional<String> listenAddress() throws IOException {
         Path file = directory().resolve(LISTEN);
         return Files.exists(file) ? Optional.of(text(LISTEN).strip()) : Optional.empty();

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.cluster.membership;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -30,6 +31,7 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      * @param nodeId the requested id, unsigned 32 bit; 0 for any
      * @param timeMillis its clock, since 1970
      * @param address where it will listen; null for the sender's address
+     * @param furtherAddresses those on the other links
      * @param publicKey a SubjectPublicKeyInfo
      * @param guests ids of guests that it will bring; null from an older version
      * @param kind null for a node with a mount
@@ -41,10 +43,15 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
             byte[] secret,
             long timeMillis,
             String address,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> furtherAddresses,
             int port,
             byte[] publicKey,
             List<Long> guests,
             Kind kind) {
+        Request {
+            furtherAddresses = furtherAddresses == null ? List.of() : furtherAddresses;
+        }
+
         static Request decode(byte[] bytes) throws UserException {
             Optional<Request> request = StatusJson.find(bytes, Request.class);
             if (request.filter(Request::isWhole).isEmpty()) {
@@ -64,6 +71,7 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      *
      * @param refusal the reason in one line; null if all other fields are set
      * @param address of the new node, as the others know it
+     * @param linkCount links of the cluster; 0 from an older version, which takes one address
      * @param takenGuests the ids that are taken in the cluster, if that is the reason
      * @param freeGuests as many free ones
      */
@@ -73,6 +81,7 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
             String clusterName,
             long nodeId,
             String address,
+            int linkCount,
             String certificate,
             String authority,
             List<Long> takenGuests,
@@ -82,7 +91,7 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
         }
 
         static Answer refused(String why, List<Long> takenGuests, List<Long> freeGuests) {
-            return new Answer(why, null, null, 0, null, null, null, takenGuests, freeGuests);
+            return new Answer(why, null, null, 0, null, 0, null, null, takenGuests, freeGuests);
         }
 
         /** Whether it has all that a new member needs. */
@@ -119,10 +128,11 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
      * The request for a member.
      *
      * @param nodeId the requested id, unsigned 32 bit; 0 for any
-     * @param address address on which this node will listen; empty for the one that the member sees
+     * @param addresses those of this node, one for each link; empty for the one that the member
+     *     sees
      * @param guests ids that guests of this node must be able to have in the cluster
      */
-    public byte[] request(long nodeId, Optional<String> address, List<Long> guests, long timeMillis)
+    public byte[] request(long nodeId, List<String> addresses, List<Long> guests, long timeMillis)
             throws UserException {
         Request request =
                 new Request(
@@ -131,7 +141,8 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
                         nodeId,
                         token.secret(),
                         timeMillis,
-                        address.orElse(null),
+                        addresses.isEmpty() ? null : addresses.get(0),
+                        addresses.stream().skip(1).toList(),
                         port,
                         keys.getPublic().getEncoded(),
                         guests,
@@ -183,6 +194,25 @@ public record ClusterJoin(Token token, int port, KeyPair keys) {
         } catch (PkiException e) {
             throw misunderstood(e);
         }
+    }
+
+    /**
+     * What to do if this node has not got an address on each link, by the answer of the member.
+     *
+     * @param addressCount addresses in the request
+     */
+    public static Optional<String> linkWarning(byte[] message, int addressCount) {
+        int linkCount = StatusJson.find(message, Answer.class).map(Answer::linkCount).orElse(0);
+        String remedy = "; add the others with 'jpmxcfs cluster set-addresses'";
+        if (linkCount == 0 && addressCount > 1) {
+            return Optional.of(
+                    "the inviting member is older, and took only the first address" + remedy);
+        }
+        return linkCount > Math.max(1, addressCount)
+                ? Optional.of(
+                        "the cluster has %d links, and this node has an address on %d%s"
+                                .formatted(linkCount, Math.max(1, addressCount), remedy))
+                : Optional.empty();
     }
 
     private static UserException misunderstood(Exception cause) {

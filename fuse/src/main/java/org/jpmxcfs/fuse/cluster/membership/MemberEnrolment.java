@@ -136,6 +136,7 @@ public record MemberEnrolment(
                 conf.clusterName(),
                 Integer.toUnsignedLong(member.id()),
                 address,
+                conf.links().numbers().size(),
                 Pem.of(certificate),
                 Pem.of(own.authority()), // as in the token, also if it was renewed since
                 null,
@@ -161,7 +162,15 @@ public record MemberEnrolment(
         requireFree(present, used, (int) id, address, port);
         boolean isVoter = kind != Kind.STANDBY;
         Member member = new Member((int) id, request.node(), address, port, isVoter, kind);
-        CorosyncConf next = present.withNode(member);
+        int linkCount = present.links().numbers().size();
+        if (request.furtherAddresses().size() >= linkCount) {
+            throw new UserException(
+                    "the cluster has no link for %s; leave that --address out, or first add the link with 'jpmxcfs cluster set-addresses'"
+                            .formatted(request.furtherAddresses().get(linkCount - 1)));
+        }
+        CorosyncConf next =
+                present.withNode(member)
+                        .withFurtherAddresses(member.name(), request.furtherAddresses());
         if (!new Invitations(files, clock).close(request.node())) {
             throw new UserException(
                     "this token was used at this moment by another node; make a new one on a member with 'jpmxcfs cluster invite "
@@ -193,6 +202,8 @@ public record MemberEnrolment(
         boolean isValid =
                 NodeName.isValid(request.node())
                         && (request.address() == null || CorosyncConf.isAddress(request.address()))
+                        && request.furtherAddresses().stream()
+                                .allMatch(other -> other != null && CorosyncConf.isAddress(other))
                         && request.port() > 0
                         && request.port() <= 65_535
                         && request.nodeId() >= 0

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * The membership of a node as stored in its data directory.
  *
  * @param directory the {@code cluster/} of the data directory
- * @param listenAddress the only address to listen on; empty for all addresses of the machine
+ * @param listenAddress the address to listen on besides its own in corosync.conf; empty for all
+ *     addresses of the machine
  */
 public record StoredMember(
         ClusterIdentity identity, Path directory, Optional<String> listenAddress, MarkFile marks) {
@@ -114,7 +115,7 @@ public record StoredMember(
     }
 
     /**
-     * The address to listen on for other nodes. If the machine does not have the configured
+     * The first address to listen on for other nodes. If the machine does not have the configured
      * address, the node listens on all, so that it is not locked out.
      */
     public InetSocketAddress listenAt() throws IOException {
@@ -128,26 +129,5 @@ public record StoredMember(
                     listenAddress.get());
         }
         return new InetSocketAddress(identity.port());
-    }
-
-    /**
-     * This node is at an address from now on. If it listens on one only, and the machine has that
-     * no longer, it listens on the new one from its next start on.
-     */
-    public void movedTo(DataDirectory data, String address) throws IOException {
-        ClusterFiles files = ClusterFiles.in(data);
-        boolean isHere =
-                AddressRange.address(address).filter(AddressRange::isOfThisMachine).isPresent();
-        if (isHere && files.listenAddress().filter(StoredMember::isOfAnotherMachine).isPresent()) {
-            files.listenOn(address);
-            LOG.info("listening only on {} from the next start on", address);
-        }
-    }
-
-    /** Whether an IP address is not on this machine; false for a host name. */
-    public static boolean isOfAnotherMachine(String address) {
-        return AddressRange.address(address)
-                .filter(ip -> !AddressRange.isOfThisMachine(ip))
-                .isPresent();
     }
 }

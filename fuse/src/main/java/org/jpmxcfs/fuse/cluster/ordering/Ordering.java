@@ -61,11 +61,16 @@ public interface Ordering extends AutoCloseable {
     }
 
     /**
-     * Connects to members at other addresses, until the cluster has agreed on new ones.
+     * Lets the members try other addresses, in addition to those of corosync.conf.
      *
-     * @param addresses by the name of the member
+     * @param addresses by the name of the member; none to end the attempt
      */
     default void connectAt(Map<String, String> addresses) throws RefusedException {
+        throw new RefusedException("this node is not in a Raft cluster", "");
+    }
+
+    /** Who is not reached at the addresses of {@link #connectAt} so far, one line each. */
+    default List<String> obstaclesAt(Map<String, String> addresses) throws RefusedException {
         throw new RefusedException("this node is not in a Raft cluster", "");
     }
 

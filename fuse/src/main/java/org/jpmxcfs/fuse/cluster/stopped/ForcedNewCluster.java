@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cluster.stopped;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
@@ -63,7 +64,7 @@ public record ForcedNewCluster(
         try {
             Member self =
                     new Member(link.nodeId(), link.nodeName(), old.address(), old.port(), true);
-            NewCluster.ofStoppedNode(data, self, true, old.clusterName(), notices);
+            NewCluster.ofStoppedNode(data, self, List.of(), true, old.clusterName(), notices);
         } catch (IOException e) {
             throw new UserException(
                     "%s; remove the cause, rename %s back to %s, and run this again"

@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.cluster.firewall.PortRules;
 import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
+import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
@@ -27,12 +28,14 @@ public final class NewCluster {
     /**
      * Makes the cluster. The caller holds the lock of the data directory.
      *
+     * @param furtherAddresses those of this node on links 1, 2 and so on
      * @param isRecovery whether the tree has the files of an earlier cluster
      * @param notices receives reports about repairs
      */
     public static void ofStoppedNode(
             DataDirectory directory,
             Member self,
+            List<String> furtherAddresses,
             boolean isRecovery,
             String clusterName,
             Consumer<String> notices)
@@ -43,8 +46,15 @@ public final class NewCluster {
         // the node is read-only until 'cluster leave' has removed corosync.conf from the tree.
         try (StoppedNode stopped = StoppedNode.open(directory, notices)) {
             SequencedFiles tree = stopped.files();
-            identity = inTree(tree, new ClusterAuthority(tree), clusterName, self, isRecovery);
-            PortRules.write(tree, self);
+            identity =
+                    inTree(
+                            tree,
+                            new ClusterAuthority(tree),
+                            clusterName,
+                            self,
+                            furtherAddresses,
+                            isRecovery);
+            PortRules.write(tree, new MembershipFile(tree).read().links().of(self));
             last = stopped.lastIndex();
         }
         // Terms restart at the mark, and the ballot in the journal is above all earlier ones.
@@ -63,6 +73,7 @@ public final class NewCluster {
             ClusterAuthority authority,
             String clusterName,
             Member self,
+            List<String> furtherAddresses,
             boolean isRecovery)
             throws IOException {
         Optional<byte[]> present = tree.read(CorosyncConf.PATH);
@@ -70,7 +81,9 @@ public final class NewCluster {
             throw new UserException(
                     "the tree has a corosync.conf, so it is that of a cluster; take this node out of it first with 'jpmxcfs cluster leave --to-local'");
         }
-        CorosyncConf conf = alone(present.orElse(new byte[0]), clusterName, self);
+        CorosyncConf conf =
+                alone(present.orElse(new byte[0]), clusterName, self)
+                        .withFurtherAddresses(self.name(), furtherAddresses);
         authority.create(clusterName);
         LinkIdentity link = authority.identify(UUID.randomUUID().toString(), self);
         // Last, since it is what makes the tree that of a cluster.

@@ -8,8 +8,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.transport.corosync.conf.LinkTable;
 import org.jpmxcfs.transport.netty.LinkSettings;
 import org.jpmxcfs.transport.netty.LoopThread;
 import org.jpmxcfs.transport.netty.NettyLinks;
@@ -19,8 +22,8 @@ import org.jpmxcfs.transport.raft.node.LinkStatus;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /**
- * Links to the other nodes of a cluster that may change to its own engine: they show whether all
- * nodes reach each other, and later whether the others have changed without this one.
+ * Links to the other nodes of a cluster that may change to Raft: they show whether all nodes reach
+ * each other on each link, and later whether the others have changed without this one.
  */
 final class LinkCheck implements AutoCloseable {
     private static final Duration REACHED_WITHIN = Duration.ofSeconds(30);
@@ -36,7 +39,7 @@ final class LinkCheck implements AutoCloseable {
      * @param nodes all nodes, this one included
      * @throws IOException if this node cannot listen on its port, in one line with a remedy
      */
-    LinkCheck(LinkIdentity identity, List<Member> nodes) throws IOException {
+    LinkCheck(LinkIdentity identity, List<Member> nodes, LinkTable addresses) throws IOException {
         others = nodes.stream().filter(node -> node.id() != identity.nodeId()).toList();
         int port =
                 nodes.stream()
@@ -59,6 +62,7 @@ final class LinkCheck implements AutoCloseable {
             loop.close();
             throw e;
         }
+        links.setAddresses(addresses.seenFrom(identity.nodeId()), Map.of());
         loop.executor().execute(() -> links.connect(others));
     }
 
@@ -82,18 +86,27 @@ final class LinkCheck implements AutoCloseable {
     private String missing() {
         Map<Integer, LinkStatus> status = links.status();
         return others.stream()
-                .filter(node -> !status.containsKey(node.id()) || !status.get(node.id()).isUp())
-                .map(node -> describe(node, status.get(node.id())))
+                .flatMap(node -> missing(node, status.get(node.id())))
                 .collect(Collectors.joining("; "));
     }
 
-    private static String describe(Member node, LinkStatus link) {
-        String fault = link == null ? "" : link.fault();
-        return "%s is not reached at %s, TCP port %d%s"
+    /** A link that only Corosync passes would seem redundant after the change, and not be. */
+    private static Stream<String> missing(Member node, LinkStatus link) {
+        if (link == null || link.paths().isEmpty()) {
+            return Stream.of(describe(node, LinkAddress.of(node), ""));
+        }
+        return link.paths().stream()
+                .filter(path -> !link.isUp() || (!path.isUp() && !link.isSinglePath()))
+                .map(path -> describe(node, path.address(), path.fault()));
+    }
+
+    private static String describe(Member node, LinkAddress address, String fault) {
+        return "%s is not reached at %s%s, TCP port %d%s"
                 .formatted(
                         node.name(),
-                        node.address(),
-                        node.port(),
+                        address.host(),
+                        address.link() == 0 ? "" : " on link " + address.link(),
+                        address.port(),
                         fault.isEmpty() ? "" : " (" + fault + ")");
     }
 

@@ -198,7 +198,8 @@ public final class Switchover implements AutoCloseable {
     private boolean decide(
             SwitchoverFiles locked, Map<String, NodeReadiness> answers, long addedCount)
             throws IOException {
-        if (!membership.read().nodes().equals(conf.nodes())) {
+        CorosyncConf now = membership.read();
+        if (!now.nodes().equals(conf.nodes()) || !now.links().equals(conf.links())) {
             throw new UserException(
                     "the members of the cluster have changed meanwhile; nothing was changed: try it again");
         }

@@ -281,7 +281,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                                                 != null);
         LOG.info(
                 "the cluster may change its engine to {}: this node is {}",
-                request.engine(),
+                request.engine().title(),
                 trouble.isEmpty() ? "ready" : "not ready: " + trouble);
         answer();
     }
@@ -375,7 +375,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
         host.replaceEngine(() -> conversion.carryOut(decision, identity));
         LOG.info(
                 "the cluster has changed its engine to {}, which took this node {} ms",
-                decision.engine(),
+                decision.engine().title(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
     }
 
@@ -483,7 +483,12 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
                     trouble = CorosyncCheck.trouble(nodes);
                 } else {
                     connect(nodes);
-                    String firewall = PortRules.risk(files::read, conversion.self(), nodes);
+                    String firewall =
+                            PortRules.risk(
+                                    files::read,
+                                    conversion.self(),
+                                    nodes,
+                                    conversion.conf().links());
                     trouble = firewall.isEmpty() ? links.trouble(isAsked) : firewall;
                 }
             } catch (IOException e) {
@@ -494,7 +499,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
 
         private void connect(List<Member> nodes) throws IOException {
             identity = conversion.identify(request);
-            links = new LinkCheck(identity, nodes);
+            links = new LinkCheck(identity, nodes, conversion.conf().links());
         }
 
         /** Whether the command has an answer that says how far the journal was filled. */

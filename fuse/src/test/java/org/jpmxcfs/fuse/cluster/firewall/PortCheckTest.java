@@ -9,8 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.transport.corosync.conf.LinkTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +26,8 @@ final class PortCheckTest {
     private final Map<String, byte[]> files = new HashMap<>();
     private final List<Member> members =
             List.of(member(1, "203.0.113.1"), member(2, "203.0.113.2"), member(3, "203.0.113.3"));
+
+    private LinkTable links = LinkTable.EMPTY;
 
     private static Member member(int id, String address) {
         return new Member(id, "node" + id, address, 5410, true);
@@ -47,12 +51,32 @@ final class PortCheckTest {
         assertEquals("", riskOn(1));
     }
 
+    @Test
+    void shouldNameTheRulesForALinkThatTheFirewallStops() {
+        // given rules for the first network only
+        String rules = ON + "[RULES]\nIN ACCEPT -source 203.0.113.0/24 -p tcp -dport 5410\n";
+        assertEquals("", risk(rules));
+
+        // when
+        Map<Integer, List<LinkAddress>> both = new HashMap<>();
+        for (Member member : members) {
+            LinkAddress second = new LinkAddress(1, "198.51.100." + member.id(), 5410);
+            both.put(member.id(), List.of(LinkAddress.of(member), second));
+        }
+        links = new LinkTable(both);
+
+        // then
+        String risk = risk(rules);
+        assertTrue(risk.contains("between node1 and node2, node3"), risk);
+        assertTrue(risk.contains("198.51.100.2"), risk);
+    }
+
     private String riskOn(int node) {
         return risk(members.get(node - 1), members);
     }
 
     private String risk(Member self, List<Member> all) {
-        return PortRules.risk(path -> Optional.ofNullable(files.get(path)), self, all);
+        return PortRules.risk(path -> Optional.ofNullable(files.get(path)), self, all, links);
     }
 
     @ParameterizedTest

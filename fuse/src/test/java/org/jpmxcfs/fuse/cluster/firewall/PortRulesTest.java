@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
-import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PortRulesTest {
-    private static final Member SELF = new Member(1, "node1", "203.0.113.1", 5410, true);
+    private static final LinkAddress FIRST = new LinkAddress(0, "203.0.113.1", 5410);
+    private static final LinkAddress SECOND = new LinkAddress(1, "198.51.100.1", 5410);
     private static final String RULES =
             """
             IN ACCEPT -source 203.0.113.1 -p tcp -dport 5410 -log nolog
@@ -38,7 +40,11 @@ final class PortRulesTest {
     }
 
     private Optional<String> written() throws IOException {
-        PortRules.write(tree, SELF);
+        return written(List.of(FIRST));
+    }
+
+    private Optional<String> written(List<LinkAddress> own) throws IOException {
+        PortRules.write(tree, own);
         return tree.read("firewall/cluster.fw").map(Names::ofBytes);
     }
 
@@ -48,6 +54,26 @@ final class PortRulesTest {
 
         assertEquals(Optional.of("[RULES]\n\n" + RULES), written());
         assertEquals(Optional.of("[RULES]\n\n" + RULES), written());
+    }
+
+    @Test
+    void eachNetworkGetsRules() throws IOException {
+        tree.makeDirectory("firewall");
+
+        assertEquals(
+                Optional.of("[RULES]\n\n" + RULES + RULES.replace(FIRST.host(), SECOND.host())),
+                written(List.of(FIRST, SECOND)));
+    }
+
+    @Test
+    void aNewLinkGetsRulesBesideThoseOfTheFirst() throws IOException {
+        tree.makeDirectory("firewall");
+        written();
+
+        assertEquals(
+                Optional.of(
+                        "[RULES]\n\n" + RULES.replace(FIRST.host(), SECOND.host()) + "\n" + RULES),
+                written(List.of(FIRST, SECOND)));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,15 +17,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Date;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.cluster.stopped.StoppedNode;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.Authority;
 import org.jpmxcfs.transport.pki.Keys;
 import org.jpmxcfs.transport.pki.Pem;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
+import org.jpmxcfs.transport.raft.node.LinkStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,14 +147,29 @@ class ClusterFilesTest {
         ClusterFiles files = ClusterFiles.in(data);
         files.create(identity("node1"), ClusterFilesTest::mark);
         files.listenOn("127.0.0.8");
-        StoredMember member =
-                new StoredMember(files.load(), files.directory(), files.listenAddress(), null);
+        ListenAddresses listening = new ListenAddresses(files, "127.0.0.8", "127.0.0.7");
 
         // when / then
-        member.movedTo(data, "127.0.0.9");
+        listening.update(List.of(new LinkAddress(0, "127.0.0.9", 5410)), List.of());
         assertEquals(Optional.of("127.0.0.8"), files.listenAddress(), "that is elsewhere, too");
-        member.movedTo(data, "127.0.0.1");
+        assertEquals(
+                Set.of(InetAddress.getByName("127.0.0.1")),
+                listening.update(List.of(new LinkAddress(0, "127.0.0.1", 5410)), List.of()));
         assertEquals(Optional.of("127.0.0.1"), files.listenAddress());
+    }
+
+    @Test
+    void shouldNotTellAMemberBehindAddressTranslationThatItHasMoved() throws Exception {
+        // given a member whose address is not on its machine
+        List<LinkAddress> own = List.of(new LinkAddress(0, "127.0.0.9", 5410));
+        LinkStatus silent =
+                new LinkStatus(false, 0, "no answer", false, false, List.of(), List.of());
+        LinkStatus refusing =
+                new LinkStatus(false, 0, "removed", true, false, List.of(), List.of());
+
+        // when / then
+        assertTrue(MemberAddresses.trouble("pi", own, List.of(silent)).contains("set-addresses"));
+        assertEquals("", MemberAddresses.trouble("pi", own, List.of(silent, refusing)));
     }
 
     private static InstantSource in(int years) {

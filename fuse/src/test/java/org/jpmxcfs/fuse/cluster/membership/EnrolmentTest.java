@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -32,6 +33,7 @@ import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
@@ -69,6 +71,7 @@ class EnrolmentTest {
                         new ClusterAuthority(files, CLOCK),
                         "home",
                         new Member(1, "node1", "10.0.0.1", 5410, true),
+                        List.of(),
                         false);
     }
 
@@ -354,6 +357,7 @@ class EnrolmentTest {
                                 new byte[24],
                                 0,
                                 null,
+                                null,
                                 5410,
                                 new byte[91],
                                 List.of(100L),
@@ -428,7 +432,7 @@ class EnrolmentTest {
         ClusterJoin join = new ClusterJoin(invite("node2"), 5410);
 
         // when
-        byte[] request = join.request(0, Optional.of("10.0.0.2"), List.of(100L), CLOCK.millis());
+        byte[] request = join.request(0, List.of("10.0.0.2"), List.of(100L), CLOCK.millis());
         byte[] answer =
                 desk(CLOCK)
                         .answer(request, InetAddress.getByName("192.0.2.7"))
@@ -440,7 +444,41 @@ class EnrolmentTest {
                 "version node nodeId secret timeMillis address port publicKey guests",
                 fieldsOf(request));
         assertEquals(
-                "clusterId clusterName nodeId address certificate authority", fieldsOf(answer));
+                "clusterId clusterName nodeId address linkCount certificate authority",
+                fieldsOf(answer));
+    }
+
+    @Test
+    void shouldTakeAnAddressForEachLinkOfTheCluster() throws Exception {
+        // given
+        List<String> both = List.of("10.0.0.2", "10.1.0.2");
+        Token token = invite("node2");
+        assertRefused("no link for 10.1.0.2", () -> joinAt(token, both));
+        membership().change(conf -> conf.withAddresses(Map.of("node1", Map.of(1, "10.1.0.1"))));
+
+        // when
+        Optional<String> ofBoth = joinAt(token, both);
+        Optional<String> ofOne = joinAt(invite("node3"), List.of("10.0.0.3"));
+
+        // then
+        assertEquals(
+                both, membership().read().links().of(2).stream().map(LinkAddress::host).toList());
+        assertEquals(Optional.empty(), ofBoth);
+        assertTrue(ofOne.orElseThrow().contains("the cluster has 2 links"), ofOne::toString);
+    }
+
+    /** Returns the warning about links. */
+    private Optional<String> joinAt(Token token, List<String> addresses) throws IOException {
+        ClusterJoin join = new ClusterJoin(token, 5410);
+        byte[] answer =
+                desk(CLOCK)
+                        .answer(
+                                join.request(0, addresses, List.of(), CLOCK.millis()),
+                                InetAddress.getLoopbackAddress())
+                        .toCompletableFuture()
+                        .join();
+        join.identity(answer);
+        return ClusterJoin.linkWarning(answer, addresses.size());
     }
 
     private static String fieldsOf(byte[] message) throws IOException {
@@ -479,7 +517,7 @@ class EnrolmentTest {
         ClusterIdentity join(Token token, long id, Optional<String> address, int port)
                 throws IOException {
             ClusterJoin join = new ClusterJoin(token, port);
-            byte[] request = join.request(id, address, List.of(), clock.millis());
+            byte[] request = join.request(id, address.stream().toList(), List.of(), clock.millis());
             return join.identity(
                     desk.answer(request, InetAddress.getByName("192.0.2.7"))
                             .toCompletableFuture()

@@ -44,6 +44,7 @@ class RemovalTest {
                 new ClusterAuthority(files),
                 "home",
                 new Member(1, "node1", "10.0.0.1", 5410, true),
+                List.of(),
                 false);
         members = new MembershipFile(files, nanos -> {});
     }

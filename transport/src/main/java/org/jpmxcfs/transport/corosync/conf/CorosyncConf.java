@@ -2,17 +2,22 @@ package org.jpmxcfs.transport.corosync.conf;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.Names;
@@ -52,6 +57,11 @@ public final class CorosyncConf {
     private static final long MOUNTLESS_ID_MIN = 1000;
 
     private static final String PORT = "jpmxcfs_port";
+    private static final String INTERFACE = "interface";
+
+    /** Corosync's {@code knet_link_priority} of a link that has none; the highest is used. */
+    private static final long DEFAULT_PRIORITY = 1;
+
     private static final Pattern ADDRESS = Pattern.compile("[A-Za-z0-9._:-]+");
 
     /** Switches of votequorum(5) by which fewer nodes than a majority can decide. */
@@ -69,6 +79,7 @@ public final class CorosyncConf {
     private final List<String> lines;
     private final Section file;
     private final List<Member> members;
+    private final LinkTable links;
     private final String clusterName;
     private final Setting version;
 
@@ -80,6 +91,7 @@ public final class CorosyncConf {
         version = totem.require(VERSION);
         number(version, 0, VERSION_MAX);
         members = readMembers(file);
+        links = readLinks(totem);
     }
 
     private static List<Member> readMembers(Section file) throws CorosyncException {
@@ -97,6 +109,57 @@ public final class CorosyncConf {
             throw CorosyncException.at(list.firstLine(), "section 'nodelist' names no node");
         }
         return List.copyOf(members);
+    }
+
+    private LinkTable readLinks(Section totem) throws CorosyncException {
+        long[] priorities = new long[LinkAddress.LINKS_MAX];
+        Arrays.fill(priorities, DEFAULT_PRIORITY);
+        for (Section section : totem.all(INTERFACE)) {
+            Setting priority = Section.last(List.of(section), "knet_link_priority");
+            long link = linkOf(section);
+            if (link < priorities.length && priority.isNumber()) {
+                priorities[(int) link] = priority.number();
+            }
+        }
+        Map<Integer, List<LinkAddress>> byMember = new HashMap<>();
+        for (Member member : members) {
+            List<LinkAddress> addresses = new ArrayList<>();
+            addressesOf(node(member.name()))
+                    .forEach(
+                            (link, at) ->
+                                    addresses.add(
+                                            new LinkAddress(link, at.value(), member.port())));
+            // The sort is stable: of links with one priority, the lowest comes first.
+            addresses.sort(Comparator.comparingLong(address -> -priorities[address.link()]));
+            byMember.put(member.id(), List.copyOf(addresses));
+        }
+        return new LinkTable(byMember);
+    }
+
+    private static long linkOf(Section totemInterface) {
+        return Section.last(List.of(totemInterface), "linknumber").number();
+    }
+
+    /**
+     * The addresses of a member by link. Only the first must be valid, since versions that read no
+     * others have accepted such files.
+     */
+    private static SortedMap<Integer, Setting> addressesOf(Section node) throws CorosyncException {
+        SortedMap<Integer, Setting> found = new TreeMap<>();
+        for (int link = 1; link < LinkAddress.LINKS_MAX; link++) {
+            Setting address = Section.last(List.of(node), addressKey(link));
+            if (isAddress(address.value())) {
+                found.put(link, address);
+            }
+        }
+        if (found.isEmpty() || node.find(addressKey(0)) != null) {
+            found.put(0, node.require(addressKey(0)));
+        }
+        return found;
+    }
+
+    private static String addressKey(int link) {
+        return "ring" + link + "_addr";
     }
 
     private static List<Section> memberSections(Section file) throws CorosyncException {
@@ -127,7 +190,8 @@ public final class CorosyncConf {
                     name.line(), "a node's name has up to 63 letters, digits and hyphens");
         }
         Setting id = node.require("nodeid");
-        Setting address = node.require("ring0_addr");
+        SortedMap<Integer, Setting> addresses = addressesOf(node);
+        Setting address = addresses.get(addresses.firstKey());
         if (!isAddress(address.value())) {
             throw CorosyncException.at(
                     address.line(), "ring0_addr is neither an IP address nor a host name");
@@ -215,7 +279,7 @@ public final class CorosyncConf {
                   version: 2
                 }
                 """
-                        .formatted(String.join("\n", nodeLines(node, "  ")), clusterName);
+                        .formatted(String.join("\n", nodeLines(node, 0, "  ")), clusterName);
         return new CorosyncConf(Arrays.asList(text.split("\n", -1)));
     }
 
@@ -230,6 +294,11 @@ public final class CorosyncConf {
     /** All members, the nodes first, in the order of the file. All but standbys vote. */
     public List<Member> members() {
         return members;
+    }
+
+    /** The addresses of all members on all links. */
+    public LinkTable links() {
+        return links;
     }
 
     /** The members that Proxmox knows. */
@@ -302,14 +371,15 @@ public final class CorosyncConf {
     /** The next version of the file, with one more member at the end. */
     public CorosyncConf withNode(Member node) throws CorosyncException {
         List<String> edited = nextVersion();
+        int firstLink = links.numbers().get(0);
         if (node.kind() == Kind.NODE) {
             List<Section> nodes = file.only(NODE_LIST).all(NODE);
             Section last = nodes.get(nodes.size() - 1);
             String indent = indent(lines.get(last.firstLine() - 1));
-            edited.addAll(last.lastLine(), nodeLines(node, indent));
+            edited.addAll(last.lastLine(), nodeLines(node, firstLink, indent));
         } else {
             List<String> added = new ArrayList<>(List.of("", OWN + " {"));
-            added.addAll(nodeLines(node, "  "));
+            added.addAll(nodeLines(node, firstLink, "  "));
             added.add("}");
             List<Section> own = file.all(OWN);
             Section before = own.isEmpty() ? file.only(NODE_LIST) : own.get(own.size() - 1);
@@ -343,17 +413,104 @@ public final class CorosyncConf {
     }
 
     /**
-     * The next version of the file, with other addresses for some nodes.
+     * The next version of the file, with other or further addresses for some members.
      *
-     * @param addresses by the names of the nodes
-     * @throws CorosyncException when there is no such node, or an address is none or taken
+     * @param addresses by the names of the members, and then by link
+     * @throws CorosyncException when there is no such member, or an address is none or taken
      */
-    public CorosyncConf withAddresses(Map<String, String> addresses) throws CorosyncException {
+    public CorosyncConf withAddresses(Map<String, Map<Integer, String>> addresses)
+            throws CorosyncException {
         List<String> edited = nextVersion();
-        for (Map.Entry<String, String> wanted : addresses.entrySet()) {
-            replace(edited, node(wanted.getKey()).require("ring0_addr"), wanted.getValue());
+        for (Map.Entry<String, Map<Integer, String>> wanted : addresses.entrySet()) {
+            setAddresses(edited, wanted.getKey(), wanted.getValue());
         }
-        return new CorosyncConf(edited);
+        return checked(edited);
+    }
+
+    /**
+     * This version of the file, with more addresses for a member that it has just got.
+     *
+     * @param further for the links of the cluster after its first one, and then for new links
+     */
+    public CorosyncConf withFurtherAddresses(String name, List<String> further)
+            throws CorosyncException {
+        if (further.isEmpty()) {
+            return this;
+        }
+        List<Integer> numbers = links.numbers();
+        Map<Integer, String> addresses = new HashMap<>();
+        int link = numbers.get(0);
+        for (int i = 1; i <= further.size(); i++) {
+            link = i < numbers.size() ? numbers.get(i) : link + 1;
+            addresses.put(link, further.get(i - 1));
+        }
+        List<String> edited = new ArrayList<>(lines);
+        setAddresses(edited, name, addresses);
+        return checked(edited);
+    }
+
+    /**
+     * Added lines share an element with the end of their section, so that line numbers stay valid.
+     */
+    private void setAddresses(List<String> edited, String name, Map<Integer, String> addresses)
+            throws CorosyncException {
+        Section node = node(name);
+        String indent = indent(lines.get(node.require("name").line() - 1));
+        for (Map.Entry<Integer, String> wanted : new TreeMap<>(addresses).entrySet()) {
+            String address = wanted.getValue();
+            if (wanted.getKey() >= LinkAddress.LINKS_MAX) {
+                throw new CorosyncException(
+                        "a cluster has up to %d links; give %s fewer addresses"
+                                .formatted(LinkAddress.LINKS_MAX, name));
+            }
+            if (!isAddress(address)) {
+                throw new CorosyncException(
+                        "'%s' is neither an IP address nor a host name".formatted(address));
+            }
+            String key = addressKey(wanted.getKey());
+            Setting present = node.find(key);
+            if (present == null) {
+                insertBeforeEnd(edited, node, indent + key + ": " + address);
+            } else {
+                replace(edited, node.require(key), address);
+            }
+        }
+    }
+
+    private static void insertBeforeEnd(List<String> edited, Section section, String line) {
+        String end = edited.get(section.lastLine() - 1);
+        int brace = end.lastIndexOf('\n') + 1;
+        edited.set(
+                section.lastLine() - 1,
+                end.substring(0, brace) + line + "\n" + end.substring(brace));
+    }
+
+    /** The file with edited addresses; a new link gets its section in {@code totem}. */
+    private CorosyncConf checked(List<String> edited) throws CorosyncException {
+        LinkTable next = ofEdited(edited).links;
+        Set<String> taken = new HashSet<>();
+        for (LinkAddress address : next.all()) {
+            if (!taken.add(address.host() + " " + address.port())) {
+                throw new CorosyncException(
+                        "address %s with port %d is taken already; each member needs its own on each link"
+                                .formatted(address.host(), address.port()));
+            }
+        }
+        Section totem = file.only("totem");
+        String indent = indent(lines.get(version.line() - 1));
+        for (int link : next.numbers()) {
+            if (!links.numbers().contains(link)
+                    && totem.all(INTERFACE).stream().noneMatch(known -> linkOf(known) == link)) {
+                for (String line : List.of(INTERFACE + " {", "  linknumber: " + link, "}")) {
+                    insertBeforeEnd(edited, totem, indent + line);
+                }
+            }
+        }
+        return ofEdited(edited);
+    }
+
+    private static CorosyncConf ofEdited(List<String> edited) throws CorosyncException {
+        return new CorosyncConf(Arrays.asList(String.join("\n", edited).split("\n", -1)));
     }
 
     private Section node(String name) throws CorosyncException {
@@ -382,7 +539,7 @@ public final class CorosyncConf {
         lines.set(setting.line() - 1, line.substring(0, from) + value + rest);
     }
 
-    private static List<String> nodeLines(Member node, String indent) {
+    private static List<String> nodeLines(Member node, int link, String indent) {
         List<String> lines = new ArrayList<>(List.of(sectionOf(node.kind()) + " {"));
         if (node.port() != DEFAULT_PORT) {
             lines.add("  " + PORT + ": " + node.port());
@@ -392,7 +549,7 @@ public final class CorosyncConf {
         if (node.kind() == Kind.NODE) {
             lines.add("  quorum_votes: 1");
         }
-        lines.add("  ring0_addr: " + node.address());
+        lines.add("  " + addressKey(link) + ": " + node.address());
         lines.add("}");
         lines.replaceAll(line -> indent + line);
         return lines;

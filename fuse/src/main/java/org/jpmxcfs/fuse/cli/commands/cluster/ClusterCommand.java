@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.ListenOptions;
@@ -14,7 +14,6 @@ import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
-import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -48,6 +47,7 @@ import picocli.CommandLine.Parameters;
             ClusterCommand.Invite.class,
             ClusterJoinCommand.class,
             ClusterStatusCommand.class,
+            SetAddressesCommand.class,
             SwitchEngineCommand.class,
         },
         footer = {
@@ -58,7 +58,6 @@ import picocli.CommandLine.Parameters;
 public final class ClusterCommand extends CommandGroup {
     private static final int FIRST_ID = 1;
     private static final Duration GONE_WITHIN = Duration.ofSeconds(30);
-    private static final Duration QUORATE_WITHIN = Duration.ofSeconds(60);
 
     @Command(
             name = "create",
@@ -67,7 +66,10 @@ public final class ClusterCommand extends CommandGroup {
                 "The node must be stopped; it keeps its tree. The cluster gets a certificate authority"
                         + " of its own and a corosync.conf."
             },
-            footer = "  jpmxcfs cluster create home --address=192.168.1.1")
+            footer = {
+                "  jpmxcfs cluster create home --address=192.168.1.1",
+                "  jpmxcfs cluster create home --address=192.168.1.1 --address=10.2.0.1"
+            })
     void create(
             @Parameters(
                             paramLabel = "NAME",
@@ -80,19 +82,24 @@ public final class ClusterCommand extends CommandGroup {
             throws IOException {
         String nodeName = node.name();
         Optional<String> listenOn = listen.listenAddress();
-        String address = listen.requireAddressOf(nodeName);
-        Member self = new Member(FIRST_ID, nodeName, address, listen.port(), true);
+        List<String> addresses = listen.requireAddressesOf(nodeName);
+        List<String> further = addresses.subList(1, addresses.size());
+        Member self = new Member(FIRST_ID, nodeName, addresses.get(0), listen.port(), true);
         dataDir.locked(
                 data -> {
                     requireNoMember(data);
-                    NewCluster.ofStoppedNode(data, self, false, name, err()::println);
+                    NewCluster.ofStoppedNode(data, self, further, false, name, err()::println);
                     if (listenOn.isPresent()) {
                         ClusterFiles.in(data).listenOn(listenOn.get());
                     }
                 });
         out().println(
                         "%s is now cluster %s: address %s, port %d"
-                                .formatted(nodeName, name, self.address(), self.port()));
+                                .formatted(
+                                        nodeName,
+                                        name,
+                                        String.join(" and ", addresses),
+                                        self.port()));
         out().println("mount it, then invite others with 'jpmxcfs cluster invite NODE'");
     }
 
@@ -275,51 +282,6 @@ public final class ClusterCommand extends CommandGroup {
     void moveLeader(@Mixin MountPointOption mountPoint) throws UserException {
         LiveMount.served(mountPoint.path()).ask(new Request.MoveLeader());
         out().println("another member leads now");
-    }
-
-    @Command(
-            name = "set-addresses",
-            description = {
-                "Give members new addresses, also if all have moved to another network.",
-                "Run it on one node while all of them run. It connects to the others at their new"
-                        + " addresses, and writes these into corosync.conf once there is a majority."
-            },
-            footer = {
-                "  jpmxcfs cluster set-addresses node1=10.1.0.1 node2=10.1.0.2 node3=10.1.0.3"
-            })
-    void setAddresses(
-            @Parameters(
-                            paramLabel = "NODE=ADDRESS",
-                            arity = "1..*",
-                            description = "A member, and its new IP address or host name.")
-                    Map<String, String> addresses,
-            @Mixin TreeMountOption mountOption)
-            throws IOException {
-        LiveMount mount = mountOption.find();
-        if (mount.status().order().inCluster().filter(used -> !used.isCorosync()).isEmpty()) {
-            throw new UserException(
-                    "this node is in no cluster of the program's own engine; with Corosync, change"
-                            + " /etc/corosync/corosync.conf on each node, raise its config_version,"
-                            + " and restart Corosync");
-        }
-        MembershipFile file = new MembershipFile(mount.files());
-        file.read().withAddresses(addresses); // refuses before anything is changed
-        if (!mount.status().quorate()) {
-            out().println("connecting to the other nodes at their new addresses");
-            out().flush();
-            connect(mount, addresses);
-        }
-        file.change(present -> present.withAddresses(addresses));
-        out().println("corosync.conf has the new addresses, and all nodes use them");
-    }
-
-    private static void connect(LiveMount mount, Map<String, String> addresses) throws IOException {
-        mount.ask(new Request.Connect(addresses));
-        if (!Polling.await(QUORATE_WITHIN, () -> LiveMount.at(mount.point()).status().quorate())) {
-            throw new UserException(
-                    "no majority of the nodes is reached there within %d s, and nothing has changed: 'jpmxcfs cluster status' shows which are offline, and why"
-                            .formatted(QUORATE_WITHIN.toSeconds()));
-        }
     }
 
     @Command(

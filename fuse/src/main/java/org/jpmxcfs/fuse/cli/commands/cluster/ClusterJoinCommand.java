@@ -47,6 +47,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  jpmxcfs cluster join TOKEN --address=192.168.1.4",
+            "  jpmxcfs cluster join TOKEN --address=192.168.1.4 --address=10.2.0.4",
             "  jpmxcfs cluster join TOKEN --renumber=100:103"
         })
 final class ClusterJoinCommand extends PrintingCommand {
@@ -164,16 +165,23 @@ final class ClusterJoinCommand extends PrintingCommand {
     private ClusterIdentity join(Token given, String nodeName, List<FormerGuest> guests)
             throws IOException {
         ClusterJoin join = new ClusterJoin(given, listen.port());
+        List<String> addresses = listen.addressesOf(nodeName);
         byte[] request =
                 join.request(
                         id,
-                        listen.addressOf(nodeName),
+                        addresses,
                         guests.stream().map(FormerGuest::id).toList(),
                         System.currentTimeMillis());
         InetSocketAddress member = new InetSocketAddress(given.address(), given.port());
         try {
-            return join.identity(
-                    EnrolmentClient.ask(member, given.authority(), request, ANSWER_WITHIN));
+            byte[] answer = EnrolmentClient.ask(member, given.authority(), request, ANSWER_WITHIN);
+            ClusterIdentity identity = join.identity(answer);
+            Optional<String> warning = ClusterJoin.linkWarning(answer, addresses.size());
+            warning.ifPresent(err::println);
+            if (warning.isEmpty() && addresses.size() > 1) {
+                out.println("redundant links: " + String.join(", ", addresses));
+            }
+            return identity;
         } catch (TakenIdsException refused) {
             for (FormerGuest guest : guests) {
                 if (refused.taken.contains(guest.id()) && !guest.disks().isEmpty()) {

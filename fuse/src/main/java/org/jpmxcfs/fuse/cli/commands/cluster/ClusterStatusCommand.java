@@ -48,6 +48,8 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
         "version"
     };
 
+    private record LinkRow(String name, int link, String address, String state) {}
+
     @Mixin private MountPointOption mountPoint;
     @Mixin private JsonOption json;
 
@@ -88,6 +90,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
             Facts.print(StatusJson.treeOf(status.cluster()), out);
             out.println();
             Facts.printTable(status.members(), out, COLUMNS);
+            printLinks(status, out);
             printTroubles(status, out);
             printVerification(status, out);
         }
@@ -124,6 +127,21 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
         }
     }
 
+    private static void printLinks(OrderStatus status, PrintWriter out) {
+        if (status.members().stream().allMatch(member -> member.links().size() < 2)) {
+            return;
+        }
+        List<LinkRow> rows = new ArrayList<>();
+        for (OrderStatus.Member member : status.members()) {
+            for (OrderStatus.Link link : member.links()) {
+                String state = link.up() == null ? null : link.up() ? "up" : "down";
+                rows.add(new LinkRow(member.name(), link.link(), link.address(), state));
+            }
+        }
+        out.println();
+        Facts.printTable(rows, out, "name", "link", "address", "state");
+    }
+
     private static void printTroubles(OrderStatus status, PrintWriter out) {
         List<String> troubles = new ArrayList<>();
         for (OrderStatus.Member member : status.members()) {
@@ -132,6 +150,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
             }
             member.refusal()
                     .ifPresent(why -> troubles.add(member.name() + " takes no changes: " + why));
+            troubles.addAll(member.linksDown());
             member.clockTrouble().ifPresent(troubles::add);
         }
         if (!troubles.isEmpty()) {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -26,13 +25,14 @@ import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.switchover.NodeReadiness;
 import org.jpmxcfs.fuse.cluster.switchover.Switchover;
 import org.jpmxcfs.fuse.data.Engine;
-import org.jpmxcfs.fuse.data.files.ClusterLock;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,13 +41,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "switch-engine",
         description = {
-            "Change the engine of a running cluster: Corosync, or the program's own (netty).",
+            "Change the engine of a running cluster: Corosync or Raft.",
             "All nodes must be online and run this program. Mounts stay, and changes wait for up to"
                     + " 3 s. Corosync can go on running for other programs."
         },
         footer = {
-            "  jpmxcfs cluster switch-engine netty --dry-run",
-            "  jpmxcfs cluster switch-engine netty",
+            "  jpmxcfs cluster switch-engine raft --dry-run",
+            "  jpmxcfs cluster switch-engine raft",
             "  jpmxcfs cluster switch-engine corosync"
         })
 final class SwitchEngineCommand extends PrintingCommand {
@@ -65,15 +65,26 @@ final class SwitchEngineCommand extends PrintingCommand {
             List<Node> nodes,
             List<String> warnings,
             boolean ready,
-            boolean changed) {}
+            boolean changed) {
+        /** The same with the names that people know; JSON has those of {@link #word}. */
+        Plan between(Engine present, Engine next) {
+            return new Plan(
+                    cluster, present.title(), next.title(), nodes, warnings, ready, changed);
+        }
+    }
 
-    /** A node of the plan, and why it cannot change its engine; empty if it can. */
-    record Node(String name, String address, int port, String trouble) {}
+    /**
+     * A node of the plan.
+     *
+     * @param links its addresses in the order of priority
+     * @param trouble why it cannot change its engine; empty if it can
+     */
+    record Node(String name, String address, List<String> links, int port, String trouble) {}
 
     @Parameters(
             index = "0",
             paramLabel = "ENGINE",
-            description = "Engine that is to order changes: corosync or netty.")
+            description = "Engine that is to order changes: corosync or raft (also called netty).")
     private Engine target;
 
     @Mixin private MountPointOption mountPoint;
@@ -81,7 +92,7 @@ final class SwitchEngineCommand extends PrintingCommand {
     @Option(
             names = "--dry-run",
             description =
-                    "Only check whether all nodes reach each other on the new port, and show the"
+                    "Only check whether all nodes reach each other on each link, and show the"
                             + " plan.")
     private boolean dryRun;
 
@@ -92,7 +103,7 @@ final class SwitchEngineCommand extends PrintingCommand {
     @Override
     protected void run() throws IOException {
         if (target != Engine.COROSYNC && target != Engine.NETTY) {
-            throw misuse("give corosync or netty, not '" + word(target) + "'");
+            throw misuse("give corosync or raft, not '" + target.word() + "'");
         }
         LiveMount mount = LiveMount.served(mountPoint.path());
         requireWhole(mount);
@@ -119,7 +130,7 @@ final class SwitchEngineCommand extends PrintingCommand {
         } else {
             out.println(
                     plan.changed
-                            ? "the cluster uses the engine " + plan.to
+                            ? "the cluster uses the engine " + target.title()
                             : "nothing was changed" + (plan.ready ? ": dry run" : ""));
         }
         exitStatus = plan.ready ? 0 : 1;
@@ -149,7 +160,9 @@ final class SwitchEngineCommand extends PrintingCommand {
             for (Member node : switchover.conf().nodes()) {
                 NodeReadiness answer = answers.get(node.name());
                 String trouble = answer == null ? NO_ANSWER : answer.trouble();
-                nodes.add(new Node(node.name(), node.address(), node.port(), trouble));
+                List<String> links =
+                        switchover.conf().links().of(node).stream().map(LinkAddress::host).toList();
+                nodes.add(new Node(node.name(), node.address(), links, node.port(), trouble));
             }
             boolean isReady = nodes.stream().allMatch(node -> node.trouble.isEmpty());
             Plan plan =
@@ -162,7 +175,7 @@ final class SwitchEngineCommand extends PrintingCommand {
                             isReady,
                             isReady && !isCheck);
             if (!json.isWanted() && !nodes.equals(shown)) {
-                Facts.print(plan, false, out);
+                Facts.print(plan.between(engineOf(cluster), target), false, out);
                 out.flush();
                 shown = nodes;
             }
@@ -200,7 +213,7 @@ final class SwitchEngineCommand extends PrintingCommand {
         }
         OrderStatus.Cluster cluster = order.cluster();
         if (engineOf(cluster) == target) {
-            throw new UserException("the cluster uses the engine " + word(target) + " already");
+            throw new UserException("the cluster uses the engine " + target.title() + " already");
         }
         if (!cluster.quorate()) {
             throw new UserException(
@@ -220,15 +233,8 @@ final class SwitchEngineCommand extends PrintingCommand {
 
     /** Opens the new engine's port in Proxmox's firewall, as for a new cluster. */
     private static void openPort(SharedFiles files, String node) throws IOException {
-        Optional<Member> self = new MembershipFile(files).read().member(node);
-        if (self.isPresent()) {
-            ClusterLock.ofFile(files, PortRules.PATH, LockSupport::parkNanos)
-                    .hold(
-                            locked -> {
-                                PortRules.write(locked, self.get());
-                                return true;
-                            });
-        }
+        CorosyncConf conf = new MembershipFile(files).read();
+        PortRules.writeLocked(files, conf.member(node).map(conf.links()::of).orElse(List.of()));
     }
 
     private void awaitChange(Path point) throws IOException {

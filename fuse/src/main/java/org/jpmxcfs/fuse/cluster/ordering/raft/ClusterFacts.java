@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.status.RaftStatus;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+import org.jpmxcfs.transport.corosync.conf.LinkTable;
 import org.jpmxcfs.transport.raft.core.Role;
 import org.jpmxcfs.transport.raft.node.ClusterSequencer;
 import org.jpmxcfs.transport.raft.node.ClusterStatus;
@@ -206,7 +207,9 @@ record ClusterFacts(
                 isLinked || link == null || link.fault().isEmpty() ? null : link.fault(),
                 member.kind() == Member.Kind.NODE
                         ? null
-                        : member.kind().name().toLowerCase(Locale.ROOT));
+                        : member.kind().name().toLowerCase(Locale.ROOT),
+                LinkFacts.of(
+                        member, config.map(CorosyncConf::links).orElse(LinkTable.EMPTY), link));
     }
 
     private long newestCommitted() {

@@ -11,9 +11,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.firewall.PortRules;
+import org.jpmxcfs.fuse.cluster.membership.AddressProposals;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
+import org.jpmxcfs.fuse.cluster.membership.MemberAddresses;
 import org.jpmxcfs.fuse.cluster.membership.MemberEnrolment;
+import org.jpmxcfs.fuse.cluster.membership.NewAddresses;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -34,7 +37,7 @@ import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
-import org.jpmxcfs.transport.corosync.conf.CorosyncException;
+import org.jpmxcfs.transport.corosync.conf.LinkTable;
 import org.jpmxcfs.transport.netty.LinkSettings;
 import org.jpmxcfs.transport.netty.LoopThread;
 import org.jpmxcfs.transport.netty.NettyLinks;
@@ -74,6 +77,8 @@ public final class ClusterMember extends ClusterOrdering {
             DaemonThreads.pool("enrolment", ENROLMENT_THREADS, ENROLMENT_QUEUE);
 
     private final MemberConfig config;
+    private final MemberAddresses addresses;
+    private final AddressProposals proposals;
     private final ClusterSequencer sequencer;
     private final SequencedFiles files;
     private final Rejoin rejoin;
@@ -113,6 +118,8 @@ public final class ClusterMember extends ClusterOrdering {
                         this::named,
                         this::follow);
         MemberState state = new MemberState(materializer, data, this::applied, this::replaced);
+        this.addresses = new MemberAddresses(stored, data, () -> links, watch);
+        this.proposals = new AddressProposals(nodeId, addresses, () -> links, this::labelOf);
         this.sequencer =
                 new ClusterSequencer(
                         ClusterConfig.of(nodeId, stored.directory(), durability),
@@ -170,16 +177,8 @@ public final class ClusterMember extends ClusterOrdering {
     }
 
     private void follow(List<Member> members) {
+        config.current().ifPresent(addresses::follow);
         sequencer.setWantedMembers(members);
-        for (Member member : members) {
-            if (member.id() == identity.link().nodeId()) {
-                try {
-                    stored.movedTo(data, member.address());
-                } catch (IOException e) {
-                    LOG.warn("the address to listen on is not stored: {}", e.getMessage());
-                }
-            }
-        }
     }
 
     private void warnOfAddress() {
@@ -257,18 +256,18 @@ public final class ClusterMember extends ClusterOrdering {
     }
 
     @Override
-    public void connectAt(Map<String, String> addresses) throws RefusedException {
+    public void connectAt(Map<String, String> wanted) throws RefusedException {
         Optional<CorosyncConf> current = config.current();
         if (current.isEmpty()) {
             throw new RefusedException(
                     "this node has no valid corosync.conf yet", "'jpmxcfs health' says why");
         }
-        try {
-            links.connectAt(current.get().withAddresses(addresses).members());
-            LOG.info("connecting to other members at new addresses: {}", addresses);
-        } catch (CorosyncException | IllegalStateException e) {
-            throw new RefusedException(e.getMessage(), "");
-        }
+        proposals.propose(new NewAddresses(wanted), current.get());
+    }
+
+    @Override
+    public List<String> obstaclesAt(Map<String, String> wanted) throws RefusedException {
+        return proposals.obstacles(new NewAddresses(wanted));
     }
 
     @Override
@@ -283,10 +282,10 @@ public final class ClusterMember extends ClusterOrdering {
         }
     }
 
-    /** {@inheritDoc} Of the file, only the addresses of the other members are used. */
+    /** {@inheritDoc} Of the file, only the addresses are used. */
     @Override
     public void useConfig(byte[] corosyncConf) throws IOException {
-        links.connectAt(CorosyncConf.parse(corosyncConf).members());
+        addresses.fallBackOn(CorosyncConf.parse(corosyncConf));
     }
 
     // --- status ---------------------------------------------------------------------------------
@@ -313,10 +312,11 @@ public final class ClusterMember extends ClusterOrdering {
     }
 
     private String fencingRisk(List<Member> members) {
+        LinkTable table = config.current().map(CorosyncConf::links).orElse(LinkTable.EMPTY);
         try {
             return members.stream()
                     .filter(member -> member.id() == identity.link().nodeId())
-                    .map(self -> PortRules.risk(files::read, self, members))
+                    .map(self -> PortRules.risk(files::read, self, members, table))
                     .collect(Collectors.joining());
         } catch (UncheckedIOException | IllegalStateException damaged) {
             return ""; // the rest of the status is needed even more
@@ -337,19 +337,14 @@ public final class ClusterMember extends ClusterOrdering {
         return ofAddress.isEmpty() ? present.dateTrouble().orElse("") : ofAddress;
     }
 
-    /** What to do if this machine has moved to another network; empty if it has not. */
     private String addressTrouble() {
-        if (sequencer.isQuorate()) {
-            return "";
-        }
-        return config.members().stream()
-                .filter(member -> member.id() == identity.link().nodeId())
-                .filter(member -> StoredMember.isOfAnotherMachine(member.address()))
-                .map(
-                        member ->
-                                "%s, the address of %s in corosync.conf, is not on this machine: if the nodes have moved to another network, run 'jpmxcfs cluster set-addresses %2$s=ADDRESS ...' with the new address of each"
-                                        .formatted(member.address(), member.name()))
-                .collect(Collectors.joining());
+        return sequencer.isQuorate()
+                ? ""
+                : addresses.trouble(identity.link().nodeName(), linkStatus().values());
+    }
+
+    private String labelOf(int member) {
+        return sequencer.status().labelOf(member);
     }
 
     @Override
@@ -411,7 +406,11 @@ public final class ClusterMember extends ClusterOrdering {
 
         @Override
         public void published(int from, String key, byte[] value) {
-            exchange.received(from, key, value);
+            switch (key) {
+                case AddressProposals.PROPOSAL_KEY -> proposals.onProposal(from, value);
+                case AddressProposals.ANSWER_KEY -> proposals.onAnswer(from, value);
+                default -> exchange.received(from, key, value);
+            }
         }
 
         @Override

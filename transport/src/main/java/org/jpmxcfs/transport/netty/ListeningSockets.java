@@ -1,0 +1,127 @@
+package org.jpmxcfs.transport.netty;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jpmxcfs.transport.raft.node.Alarm;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The sockets where other nodes connect: one port, on all addresses or on some. */
+final class ListeningSockets {
+    private static final Logger LOG = LoggerFactory.getLogger(ListeningSockets.class);
+    private static final int BACKLOG = 256;
+
+    /** An interface may get its address long after the start of this node. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final ServerBootstrap bootstrap;
+    private final Alarm retry;
+    private final InetSocketAddress first;
+    private final Map<InetAddress, Channel> sockets = new HashMap<>();
+    private Set<InetAddress> wanted;
+    private boolean isClosed;
+
+    /**
+     * Opens the first socket. Waits for the loop thread; all other methods are for that thread.
+     *
+     * @throws IOException if the address cannot be used; the message is one line
+     */
+    ListeningSockets(EventLoop loop, InetSocketAddress address, Consumer<SocketChannel> accept)
+            throws IOException {
+        retry = new Alarm(loop, this::bindMissing);
+        bootstrap =
+                new ServerBootstrap()
+                        .group(loop)
+                        .channel(NioServerSocketChannel.class)
+                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .childHandler(
+                                new ChannelInitializer<SocketChannel>() {
+                                    @Override
+                                    protected void initChannel(SocketChannel fresh) {
+                                        accept.accept(fresh);
+                                    }
+                                });
+        ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "listening for other nodes on %s: %s; is another jpmxcfs running, or the address not of this machine?"
+                            .formatted(LinkText.address(address), bound.cause().getMessage()),
+                    bound.cause());
+        }
+        first = (InetSocketAddress) bound.channel().localAddress();
+        sockets.put(first.getAddress(), bound.channel());
+        wanted = Set.of(first.getAddress());
+        LOG.info("listening for other nodes on {}", LinkText.address(first));
+    }
+
+    /** The address of the first socket. Any thread. */
+    InetSocketAddress first() {
+        return first;
+    }
+
+    /** Listens on these addresses and no others, unless it listens on all. Connections stay. */
+    void listenOn(Set<InetAddress> addresses) {
+        if (isClosed || first.getAddress().isAnyLocalAddress()) {
+            return;
+        }
+        wanted = addresses;
+        for (InetAddress address : Set.copyOf(sockets.keySet())) {
+            if (!wanted.contains(address)) {
+                close(address);
+            }
+        }
+        bindMissing();
+    }
+
+    private void bindMissing() {
+        retry.clear();
+        for (InetAddress address : wanted) {
+            if (!sockets.containsKey(address)) {
+                bind(new InetSocketAddress(address, first.getPort()));
+            }
+        }
+    }
+
+    private void bind(InetSocketAddress address) {
+        ChannelFuture bound = bootstrap.bind(address);
+        sockets.put(address.getAddress(), bound.channel());
+        bound.addListener(
+                done -> {
+                    String text = LinkText.address(address);
+                    if (done.isSuccess()) {
+                        LOG.info("listening for other nodes on {}", text);
+                    } else if (sockets.remove(address.getAddress(), bound.channel())) {
+                        // No warning: behind address translation this is the normal state.
+                        LOG.debug("not listening on {}: {}", text, done.cause().getMessage());
+                        retry.set(RETRY_NANOS, System.nanoTime());
+                    }
+                });
+    }
+
+    void close() {
+        isClosed = true;
+        retry.clear();
+        wanted = Set.of();
+        Set.copyOf(sockets.keySet()).forEach(this::close);
+    }
+
+    private void close(InetAddress address) {
+        sockets.remove(address)
+                .close()
+                .addListener(done -> LOG.debug("not listening on {}", address));
+    }
+}

@@ -1,0 +1,246 @@
+package org.jpmxcfs.transport.netty;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.model.LinkAddress;
+import org.jpmxcfs.transport.RareWarnings;
+import org.jpmxcfs.transport.raft.node.LinkStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One address of another node, and the connection to it. The node with the lower id dials; the
+ * other one does so, too, when there was no connection for {@link LinkSettings#patienceNanos},
+ * because a firewall may let only one of them through. If both have dialled, the higher one closes
+ * its connection. For the loop thread.
+ *
+ * <p>A detour is a path to an address that the configuration does not have. This node always dials
+ * it, since only that shows that the address is right.
+ */
+final class PeerPath {
+    /** Both nodes know a path by its number: that of its link, plus this for a detour. */
+    static final int FIRST_DETOUR = LinkAddress.LINKS_MAX;
+
+    static final int NUMBER_MAX = FIRST_DETOUR + LinkAddress.LINKS_MAX - 1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerPath.class);
+
+    /** After a connection that lived this long, pauses are short again. */
+    private static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int DOUBLINGS_MAX = 20;
+
+    /** Pauses are so much longer while another path works, so that needed attempts come first. */
+    private static final int SPARE_FACTOR = 4;
+
+    final PeerLink peer;
+    final int number;
+    private final NettyLinks links;
+    private final List<PeerConnection> connections = new ArrayList<>(); // the newest open one last
+    private LinkAddress address; // null if only the peer knows this path
+    private long dialAtNanos;
+    private int failures;
+    private String fault = "";
+    private boolean isRefused;
+
+    PeerPath(NettyLinks links, PeerLink peer, int number) {
+        this.links = links;
+        this.peer = peer;
+        this.number = number;
+    }
+
+    LinkAddress address() {
+        return address;
+    }
+
+    boolean isDetour() {
+        return number >= FIRST_DETOUR;
+    }
+
+    /** Dials another address from now on; null for none. */
+    void setAddress(LinkAddress next) {
+        if (Objects.equals(address, next)) {
+            return;
+        }
+        boolean hasMoved = address != null && next != null;
+        for (PeerConnection connection : List.copyOf(connections)) {
+            if (hasMoved || connection.isDialled) {
+                connection.end("");
+            }
+        }
+        address = next;
+        failures = 0;
+        fault = "";
+        isRefused = false;
+        dialAtNanos = links.nanos + (dialsFirst() ? 0 : links.settings.patienceNanos());
+    }
+
+    private boolean dialsFirst() {
+        return peer.isLower || isDetour();
+    }
+
+    /** Whether nothing is left of it. */
+    boolean isUnused() {
+        return address == null && connections.isEmpty();
+    }
+
+    // --- connections ----------------------------------------------------------------------------
+
+    void tick() {
+        for (PeerConnection connection : List.copyOf(connections)) {
+            if (isRedundant(connection)) {
+                connection.end("");
+            } else {
+                connection.tick();
+            }
+        }
+    }
+
+    private boolean isRedundant(PeerConnection own) {
+        return !dialsFirst()
+                && own.isDialled
+                && own.isOpen() // the peer would log an aborted handshake
+                && connections.stream().anyMatch(other -> !other.isDialled && other.isConfirmed());
+    }
+
+    /** Time until the address is to be dialled; unlimited while there is a connection. */
+    long restNanos() {
+        boolean isServed = connections.stream().anyMatch(this::counts);
+        return address == null || isServed || !peer.mayDial(this)
+                ? Long.MAX_VALUE
+                : dialAtNanos - links.nanos;
+    }
+
+    private boolean counts(PeerConnection connection) {
+        return connection.isDialled || !isDetour();
+    }
+
+    void dial() {
+        connections.add(0, PeerConnection.dial(links, this));
+    }
+
+    /** Whether a handshake is under way. Open connections come after one that is not. */
+    boolean isSecuring() {
+        return !connections.isEmpty() && connections.get(0).isSecuring();
+    }
+
+    /** A connection of either side was established; it replaces one that the peer has dialled. */
+    void onOpened(PeerConnection fresh) {
+        connections.remove(fresh);
+        List<PeerConnection> earlier = List.copyOf(connections);
+        connections.add(fresh);
+        if (!fresh.isDialled) {
+            earlier.stream().filter(other -> !other.isDialled).forEach(other -> other.end(""));
+        }
+        if (counts(fresh)) {
+            if (!fault.isEmpty() && peer.isUp()) {
+                LOG.info("link {} to {} is up", address.link(), text());
+            }
+            fault = "";
+            isRefused = false;
+        }
+    }
+
+    /**
+     * A connection has ended, or could not be established.
+     *
+     * @param why empty if it was closed on purpose
+     */
+    void onEnded(PeerConnection ended, long openNanos, String why) {
+        connections.remove(ended);
+        boolean isFailure = ended.isDialled && !why.isEmpty();
+        failures = openNanos > GOOD_NANOS || !isFailure ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
+        // Where this node has dialled, the peer may be unable to.
+        boolean isLeftToPeer = !dialsFirst() && !ended.isDialled && openNanos > 0;
+        dialAtNanos = links.nanos + (isLeftToPeer ? links.settings.patienceNanos() : pauseNanos());
+        if (openNanos > GOOD_NANOS) {
+            links.log.forget(this);
+        }
+        if (isFailure && !isUp() && peer.mayDial(this)) {
+            fault = RareWarnings.oneLine(why);
+            isRefused = ended.isRefused();
+            String what = peer.hasSeveralPaths() ? "no link " + address.link() : "no link";
+            links.log.warn(this, what + " to " + text() + ": " + why + "; trying again");
+        }
+        peer.onEnded();
+    }
+
+    private long pauseNanos() {
+        long doubled = LinkSettings.RETRY_NANOS_MIN << Math.max(0, failures - 1);
+        long limit = LinkSettings.RETRY_NANOS_MAX * (peer.isUp() ? SPARE_FACTOR : 1);
+        long longest = Math.min(doubled, limit);
+        return longest / 2 + links.random.nextLong(longest / 2 + 1);
+    }
+
+    /** Forgets a connection until {@link #onOpened}. */
+    void detach(PeerConnection fresh) {
+        connections.remove(fresh);
+    }
+
+    void endOpen() {
+        for (PeerConnection connection : List.copyOf(connections)) {
+            if (connection.isOpen()) {
+                connection.end("");
+            }
+        }
+    }
+
+    void close() {
+        List.copyOf(connections).forEach(connection -> connection.end(""));
+        links.log.forget(this);
+    }
+
+    // --- messages -------------------------------------------------------------------------------
+
+    /** The newest open connection; null if there is none. */
+    PeerConnection open() {
+        for (int i = connections.size() - 1; i >= 0; i--) {
+            if (connections.get(i).isOpen()) {
+                return connections.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Sends the values of changed keys on all connections: any may be closed soon. */
+    void sendValues(Iterable<String> keys) {
+        for (PeerConnection connection : List.copyOf(connections)) {
+            if (connection.isOpen()) {
+                connection.sendValues(keys);
+            }
+        }
+    }
+
+    // --- status ---------------------------------------------------------------------------------
+
+    /** An accepted connection counts only after the peer has sent data: it may be shutting down. */
+    boolean passesMessages() {
+        return connections.stream().anyMatch(c -> c.isOpen() && c.isConfirmed());
+    }
+
+    boolean isUp() {
+        return connections.stream().anyMatch(c -> c.isOpen() && c.isConfirmed() && counts(c));
+    }
+
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    LinkStatus.Path status() {
+        return new LinkStatus.Path(address, isUp(), fault);
+    }
+
+    /** The peer, and its address on this path if that is known. */
+    String text() {
+        String name = peer.member().name();
+        if (address == null) {
+            return name;
+        }
+        InetSocketAddress place =
+                InetSocketAddress.createUnresolved(address.host(), address.port());
+        return name + " (" + LinkText.address(place) + ")";
+    }
+}
