@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /** A scenario whose steps build on each other, and are reported each by its own name. */
-final class Steps {
+public final class Steps {
     // JUnit's own limit does not apply to dynamic tests.
     private static final Duration TIME_MAX = Duration.ofMinutes(20);
 
     private Steps() {}
 
     /** The steps for a test factory. Those after one that fails are skipped. */
-    static Stream<DynamicTest> inOrder(DynamicTest... steps) {
+    public static Stream<DynamicTest> inOrder(DynamicTest... steps) {
         AtomicReference<String> unfinished = new AtomicReference<>();
         return Stream.of(steps)
                 .map(

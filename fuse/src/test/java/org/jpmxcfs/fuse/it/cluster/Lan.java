@@ -38,6 +38,11 @@ public final class Lan implements AutoCloseable {
             return List.of("nsenter", "--net=/run/netns/" + namespace, "--");
         }
 
+        /** Its address in the network of {@link Lan#addSecondNetwork}. */
+        public String secondAddress() {
+            return "10.78.0." + number;
+        }
+
         /** Pulls the cable: nothing comes in or goes out, and nobody is told. */
         public void unplug() {
             ip("-n", bridge, "link", "set", "p" + number, "down");
@@ -131,6 +136,7 @@ public final class Lan implements AutoCloseable {
     }
 
     private static final String SWITCH = "lan";
+    private static final String SECOND_SWITCH = "second";
     private static final String ISLAND = "island";
 
     private final String prefix;
@@ -159,6 +165,31 @@ public final class Lan implements AutoCloseable {
             host.create();
         }
         return lan;
+    }
+
+    /** Gives each host a second cable to another switch; faults concern only the first. */
+    public void addSecondNetwork() {
+        ip("-n", prefix, "link", "add", SECOND_SWITCH, "type", "bridge", "forward_delay", "0");
+        ip("-n", prefix, "link", "set", SECOND_SWITCH, "up");
+        for (Host host : hosts) {
+            String port = "q" + host.number;
+            ip(
+                    "-n",
+                    prefix,
+                    "link",
+                    "add",
+                    port,
+                    "type",
+                    "veth",
+                    "peer",
+                    "name",
+                    "e1",
+                    "netns",
+                    host.namespace);
+            ip("-n", prefix, "link", "set", port, "master", SECOND_SWITCH, "up");
+            ip("-n", host.namespace, "address", "add", host.secondAddress() + "/24", "dev", "e1");
+            ip("-n", host.namespace, "link", "set", "e1", "up");
+        }
     }
 
     /** A host by its number, from 1. */

@@ -181,4 +181,9 @@ public final class CorosyncLan implements AutoCloseable {
         }
         Assumptions.abort(why);
     }
+
+    /** See {@link Lan#addSecondNetwork}. */
+    void addSecondNetwork() {
+        lan.addSecondNetwork();
+    }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.switchover.NodeReadiness;
 import org.jpmxcfs.fuse.cluster.switchover.Switchover;
 import org.jpmxcfs.fuse.cluster.switchover.SwitchoverFiles;
@@ -25,10 +27,12 @@ import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.files.MountedFiles;
 import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.fuse.it.Steps;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Lan;
 import org.jpmxcfs.fuse.it.cluster.Pace;
+import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Mode;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FileTree;
@@ -36,14 +40,16 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * A cluster that changes its engine while it works, from Corosync to the own one and back. Each
- * test runs by itself too; in their order, each finds the engine that it needs.
+ * A cluster that changes its engine while it works, from Corosync to Raft and back. Each test runs
+ * by itself too; in their order, each finds the engine that it needs.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SwitchoverIT {
@@ -69,10 +75,9 @@ class SwitchoverIT {
         }
     }
 
-    @Test
+    @TestFactory
     @Order(2)
-    void shouldLoseNothingWhileClientsWriteOnEveryNode() throws Exception {
-        // given
+    Stream<DynamicTest> shouldLoseNothingWhileClientsWriteOnEveryNode() {
         use(COROSYNC);
         patiently(() -> Files.writeString(cluster.node(3).path("long-before"), "kept"));
         patiently(() -> Files.createDirectory(cluster.node(1).path("written")));
@@ -83,35 +88,55 @@ class SwitchoverIT {
                 cluster.nodes().stream().limit(3).map(node -> new Client(node, pace)).toList();
         clients.forEach(Thread::start);
         awaitProgress(clients);
+        return Steps.inOrder(
+                        dynamicTest("a dry run changes nothing", SwitchoverIT::dryRun),
+                        dynamicTest(
+                                "clients go on with Raft",
+                                () -> change("raft", OWN_ENGINE, pace, clients)),
+                        dynamicTest("the firewall has rules for Raft", SwitchoverIT::requireRules),
+                        dynamicTest(
+                                "clients go on with Corosync",
+                                () -> change("corosync", COROSYNC, pace, clients)),
+                        dynamicTest(
+                                "all nodes have each acknowledged file",
+                                () -> requireWritten(clients)),
+                        dynamicTest(
+                                "the history goes on",
+                                () -> requireHistory(cluster.node(1).path("long-before"))))
+                .onClose(() -> clients.forEach(client -> client.isStopped = true));
+    }
 
-        // when
+    private static void dryRun() {
         CommandRun plan = switchTo("netty", "--dry-run");
-        List<Mode> before = modes();
+
+        assertTrue(plan.out().contains("\nnode2 "), plan::toString);
+        assertEquals(List.of(COROSYNC), modes());
+    }
+
+    private static void change(String engine, Mode mode, Pace pace, List<Client> clients)
+            throws Exception {
         restartPauses(clients);
-        pace.hurryThrough(() -> switchTo("netty"));
+        pace.hurryThrough(() -> switchTo(engine));
         awaitProgress(clients);
-        printPause("to netty", clients);
-        List<Mode> between = modes();
+        printPause("to " + engine, clients);
+
+        assertEquals(List.of(mode), modes());
         Until.holds("Proxmox's tools see a quorum", SwitchoverIT::showsQuorum);
-        restartPauses(clients);
-        pace.hurryThrough(() -> switchTo("corosync"));
-        awaitProgress(clients);
-        printPause("to corosync", clients);
+    }
+
+    private static void requireRules() throws IOException {
+        String rules = Files.readString(cluster.node(1).path("firewall/cluster.fw"));
+        assertTrue(rules.contains("-p tcp -dport 5410"), rules);
+    }
+
+    private static void requireWritten(List<Client> clients) throws Exception {
         for (Client client : clients) {
             client.isStopped = true;
             client.join();
         }
-
-        // then
-        assertTrue(clients.stream().noneMatch(client -> client.hasMissedCluster));
-        assertTrue(plan.out().contains("\nnode2 "), plan::toString);
-        String rules = Files.readString(cluster.node(1).path("firewall/cluster.fw"));
-        assertTrue(rules.contains("-p tcp -dport 5410"), rules);
-        assertEquals(List.of(COROSYNC), before);
-        assertEquals(List.of(OWN_ENGINE), between);
-        assertEquals(List.of(COROSYNC), modes());
-        requireHistory(cluster.node(1).path("long-before"));
         cluster.awaitEqual();
+
+        assertTrue(clients.stream().noneMatch(client -> client.hasMissedCluster));
         for (Client client : clients) {
             for (CorosyncNode node : cluster.nodes()) {
                 for (String name : client.written) {
@@ -119,6 +144,62 @@ class SwitchoverIT {
                 }
             }
         }
+    }
+
+    @TestFactory
+    @Order(7)
+    Stream<DynamicTest> shouldKeepASecondLink() {
+        use(OWN_ENGINE);
+        cluster.lan().addSecondNetwork();
+        return Steps.inOrder(
+                        dynamicTest("set-addresses adds it", SwitchoverIT::addSecondLink),
+                        dynamicTest("the change to Corosync keeps it", () -> keepsLinks(COROSYNC)),
+                        dynamicTest("the change to Raft keeps it", () -> keepsLinks(OWN_ENGINE)),
+                        dynamicTest("it replaces the first", SwitchoverIT::loseFirstNetwork))
+                .onClose(() -> cluster.nodes().forEach(node -> node.corosync().host().plugIn()));
+    }
+
+    private static void addSecondLink() {
+        List<String> command = new ArrayList<>(List.of("cluster", "set-addresses"));
+        for (int i = 1; i <= COUNT; i++) {
+            command.add("node" + i + "=," + cluster.lan().host(i).secondAddress());
+        }
+        command.add("--mount=" + cluster.node(1).path(""));
+
+        cluster.lan()
+                .host(1)
+                .inside(() -> CommandRun.inside(command.toArray(String[]::new)))
+                .requireSuccess();
+
+        assertEquals(List.of(true, true), linksTo(2).stream().map(OrderStatus.Link::up).toList());
+    }
+
+    private static void keepsLinks(Mode mode) throws IOException {
+        use(mode);
+
+        String conf = Files.readString(cluster.node(2).path("corosync.conf"));
+        assertTrue(conf.contains("ring1_addr: " + cluster.lan().host(2).secondAddress()), conf);
+    }
+
+    private static void loseFirstNetwork() {
+        cluster.nodes().forEach(node -> node.corosync().host().unplug());
+
+        Until.holds("node1 knows why link 0 is down", () -> linksTo(2).get(0).trouble() != null);
+        for (CorosyncNode node : cluster.nodes()) {
+            patiently(() -> Files.writeString(node.path("second-link"), "kept"));
+        }
+        CommandRun status =
+                CommandRun.inside("cluster", "status", cluster.node(1).path("").toString());
+        assertTrue(status.out().contains("link 0 to node2"), status::toString);
+    }
+
+    /** As the first node sees them. */
+    private static List<OrderStatus.Link> linksTo(int id) {
+        return cluster.node(1).status().order().members().stream()
+                .filter(member -> member.id() == id)
+                .findFirst()
+                .orElseThrow()
+                .links();
     }
 
     @Test
