@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.cli.commands.ApplyCommand;
 import org.jpmxcfs.fuse.cli.commands.AuditCommand;
+import org.jpmxcfs.fuse.cli.commands.BlameCommand;
 import org.jpmxcfs.fuse.cli.commands.CheckCommand;
 import org.jpmxcfs.fuse.cli.commands.ConfirmCommand;
 import org.jpmxcfs.fuse.cli.commands.DbCommand;
@@ -21,6 +22,7 @@ import org.jpmxcfs.fuse.cli.commands.LogCommand;
 import org.jpmxcfs.fuse.cli.commands.MountCommand;
 import org.jpmxcfs.fuse.cli.commands.ObserveCommand;
 import org.jpmxcfs.fuse.cli.commands.PullCommand;
+import org.jpmxcfs.fuse.cli.commands.QueryCommand;
 import org.jpmxcfs.fuse.cli.commands.ReplayCommand;
 import org.jpmxcfs.fuse.cli.commands.RestoreCommand;
 import org.jpmxcfs.fuse.cli.commands.ServiceCommand;
@@ -70,6 +72,8 @@ public final class Main implements CommandHost.Program {
                     HealthCommand.class,
                     CheckCommand.class,
                     HistoryCommand.class,
+                    BlameCommand.class,
+                    QueryCommand.class,
                     ShowCommand.class,
                     DiffCommand.class,
                     RestoreCommand.class,

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.ViewProgress;
 
 /**
  * What a daemon can be asked. The names of requests and of their components are a format: commands
@@ -66,6 +67,15 @@ public sealed interface Request<R extends Record> {
         @Override
         public Duration answerWithin() {
             return Duration.ofMinutes(10); // a large tree on a slow disk
+        }
+    }
+
+    /** Brings the view of objects and settings on; it is asked again until that is up to date. */
+    @JsonTypeName("update-view")
+    record UpdateView() implements Request<ViewProgress> {
+        @Override
+        public Duration answerWithin() {
+            return Duration.ofSeconds(15);
         }
     }
 

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.data;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
 public record DataDirectory(Path path) {
@@ -21,6 +22,11 @@ public record DataDirectory(Path path) {
 
     public Path journal() {
         return path.resolve("journal");
+    }
+
+    /** The history as objects and settings. It goes wherever the journal and its index go. */
+    public Path view() {
+        return HistoryIndex.in(journal()).resolve("objects.db");
     }
 
     /** The state that the journal begins with. */

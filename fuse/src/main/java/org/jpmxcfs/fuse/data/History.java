@@ -97,7 +97,7 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
     }
 
     /** How much of a disk stays free however small the journal has to become. */
-    static long reserveBytes(long totalBytes) {
+    public static long reserveBytes(long totalBytes) {
         return Math.min(RESERVE_BYTES_MAX, totalBytes / RESERVE_PART);
     }
 

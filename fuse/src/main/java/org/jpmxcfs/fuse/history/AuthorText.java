@@ -17,6 +17,14 @@ public final class AuthorText {
         return by.isKnown() ? user(by) + '/' + Printable.name(by.program()) : UNKNOWN;
     }
 
+    /** A user of Proxmox alone, and one of this machine with the program: {@code anna (vim)}. */
+    public String forPeople(Author by) {
+        String user = user(by);
+        boolean isTask = by.program().startsWith("task ") && !by.apiRequest().isEmpty();
+        String program = isTask ? by.apiRequest().split(" ", 2)[0] : by.program();
+        return user.equals(localUser(by)) ? user + " (" + Printable.name(program) + ")" : user;
+    }
+
     /** User, program and process, such as {@code anna/vim[4711]}. */
     public String withProcess(Author by) {
         return by.isKnown() ? of(by) + '[' + by.pid() + ']' : UNKNOWN;
@@ -47,6 +55,7 @@ public final class AuthorText {
                         || name.equals(Integer.toUnsignedString(by.person()))
                         || name.equals(Names.toText(by.apiUser()))
                         || Names.toText(by.apiUser()).startsWith(name + '!')
+                        || Names.toText(by.apiUser()).startsWith(name + '@')
                         || name.equals(Names.toText(by.program())));
     }
 

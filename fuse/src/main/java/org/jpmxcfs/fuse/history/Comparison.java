@@ -78,11 +78,7 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
                         ? from.get().index(timeline)
                         : Math.max(
                                 timeline.baseIndex(), newestEdit(past, path, last, isWanted) - 1);
-        if (first > last) {
-            throw new UserException(
-                    "--from is entry %s, which is after --to, entry %s; swap the two"
-                            .formatted(first, last));
-        }
+        requireOrder(first, last);
         try (PastState earlier = past.at(first, progress);
                 PastState later = past.at(last, progress)) {
             Files before = files(earlier, path, isWanted);
@@ -94,6 +90,14 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
                     new Comparison(first, last, new ArrayList<>(), new ArrayList<>());
             comparison.add(before, after, bytesMax);
             return comparison;
+        }
+    }
+
+    public static void requireOrder(long first, long last) throws UserException {
+        if (first > last) {
+            throw new UserException(
+                    "--from is entry %s, which is after --to, entry %s; swap the two"
+                            .formatted(first, last));
         }
     }
 

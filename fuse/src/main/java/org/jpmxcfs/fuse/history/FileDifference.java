@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.WorkBudget;
 
 /**
@@ -29,6 +30,11 @@ public record FileDifference(String pathBefore, byte[] before, String pathAfter,
     private static final int CONTEXT_LINES = 3;
     private static final int LINES_COMPARED_MAX = 5_000;
     private static final String NOTHING = "/dev/null";
+
+    /** Whether the file is a secret as a whole, under one of its names. */
+    public boolean isSecret() {
+        return TreePaths.isSecret(pathBefore) || TreePaths.isSecret(pathAfter);
+    }
 
     /** Whether one of the contents is not valid UTF-8 text, or was removed from the history. */
     public boolean isBinary() {

@@ -89,6 +89,7 @@ public final class Node extends NodePart implements Mounted {
         // Work that reads the journal must not delay clients: it begins after the mount and ends
         // before it.
         started(storage.retention()).start();
+        started(storage.view()).start();
         storage.beginAudit(engine);
         engine.follow();
     }

@@ -135,6 +135,7 @@ final class NodeServices extends NodePart {
         handlers.answer(Request.CheckHealth.class, request -> health(tree));
         handlers.answer(Request.Status.class, request -> status());
         handlers.answer(Request.AllowLogin.class, this::allowLogin);
+        handlers.answer(Request.UpdateView.class, request -> storage.view().update());
         handlers.carryOut(Request.Flush.class, request -> flush());
         handlers.carryOut(Request.MountReadOnly.class, this::mountReadOnly);
         handlers.carryOut(Request.Verify.class, request -> engine.ordering().verify());

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.audit.AuditTrail;
+import org.jpmxcfs.fuse.history.view.ViewKeeper;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -53,6 +54,7 @@ final class NodeStorage extends NodePart {
     private AuditTrail audit;
     private DataDirectoryWatch watch;
     private Retention retention;
+    private ViewKeeper view;
 
     /**
      * Storage that is not open yet.
@@ -222,6 +224,7 @@ final class NodeStorage extends NodePart {
                         Clock.systemUTC(),
                         System::nanoTime,
                         index -> engine.ordering().keptFrom(index));
+        view = new ViewKeeper(config.data(), journal, () -> tree().appliedIndex());
     }
 
     /** Writes files again that are deleted while the node runs. */
@@ -232,6 +235,11 @@ final class NodeStorage extends NodePart {
     /** Deletes what is older than the history. */
     Retention retention() {
         return retention;
+    }
+
+    /** Keeps the history as objects and settings. */
+    ViewKeeper view() {
+        return view;
     }
 
     /** Continues the chain of hashes from now on. */
@@ -271,7 +279,8 @@ final class NodeStorage extends NodePart {
                 sync.failure().orElse(""),
                 audit.trouble(),
                 retention.trouble(),
-                retention.loss());
+                retention.loss(),
+                view.trouble());
     }
 
     NodeStatus.Database databaseStatus(long runMillis) {

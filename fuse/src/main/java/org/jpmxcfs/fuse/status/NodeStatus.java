@@ -109,6 +109,8 @@ public record NodeStatus(
      * @param retentionTrouble which process keeps old entries from being deleted; empty while none
      *     does
      * @param historyLoss when history was deleted for lack of space; empty a day after that
+     * @param viewTrouble why the view of objects and settings does not follow it; empty while it
+     *     does
      */
     public record Journal(
             long firstIndex,
@@ -124,7 +126,8 @@ public record NodeStatus(
             String lastError,
             String auditTrouble,
             String retentionTrouble,
-            String historyLoss) {}
+            String historyLoss,
+            String viewTrouble) {}
 
     /**
      * The database.
@@ -214,6 +217,7 @@ public record NodeStatus(
             add(notes, "the audit trail does not continue: ", journal.auditTrouble);
             add(notes, "old entries cannot be deleted: ", journal.retentionTrouble);
             add(notes, "", journal.historyLoss);
+            add(notes, "the view of the history is not up to date: ", journal.viewTrouble);
         }
         add(notes, "", audit == null ? null : audit.trouble);
         add(notes, "", web == null ? null : web.trouble);

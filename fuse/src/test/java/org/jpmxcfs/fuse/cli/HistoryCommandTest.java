@@ -149,7 +149,9 @@ class HistoryCommandTest {
         for (String name : List.of("shop", "mail", "101")) {
             CommandRun found = run("history", name);
             assertEquals(byPath.out(), found.out(), name);
-            assertEquals("jpmxcfs: " + name + " is " + guest + "\n", found.err());
+            assertEquals(
+                    "jpmxcfs: " + name + " is " + guest + "\n",
+                    run("history", name, "--steps").err());
         }
         assertEquals(1, unknown.status());
     }
@@ -220,7 +222,7 @@ class HistoryCommandTest {
                         write("storage.cfg", "dir: a\n"),
                         new Mutation.Create(Location.of("storage.cfg.new")), // 16, a minute later
                         new Mutation.Create(Location.of("other.cfg")),
-                        write("storage.cfg.new", "dir: b, c\n"),
+                        write("storage.cfg.new", "nfs: a\n"),
                         new Mutation.Rename(
                                 Location.of("storage.cfg.new"), Location.of("storage.cfg")),
                         write("other.cfg", "x")); // 20
@@ -239,13 +241,13 @@ class HistoryCommandTest {
 
         // then
         assertEquals(3, lines.size(), lines::toString);
-        assertEquals("    15  2024-11-22  a   new      storage.cfg", lines.get(1));
-        String replaced = "    19  2024-11-22  a   changed  storage.cfg.new => storage.cfg";
+        assertEquals("    15  2024-11-22  a   storage a  created (dir)", lines.get(1));
+        String replaced = "    19  2024-11-22  a   storage a  type dir -> nfs";
         assertEquals(replaced, lines.get(2));
         List<String> ofAll = newest.out().lines().toList();
         assertEquals(3, ofAll.size(), newest::out);
-        assertEquals("    19  2024-11-22  a   changed  storage.cfg", ofAll.get(1));
-        assertEquals("    20  2024-11-22  a   new      other.cfg", ofAll.get(2));
+        assertEquals("    19  2024-11-22  a   storage a       type dir -> nfs", ofAll.get(1));
+        assertEquals("    20  2024-11-22  a   file other.cfg  created", ofAll.get(2));
         List<String> objects = asJson.out().lines().toList();
         JsonNode last = new ObjectMapper().readTree(objects.get(objects.size() - 1));
         assertEquals(20, last.get("index").asInt());
@@ -270,7 +272,7 @@ class HistoryCommandTest {
 
         // then
         assertEquals(2, newest.out().lines().count(), newest::out);
-        assertTrue(newest.out().endsWith("  new   long\n"), newest::out);
+        assertTrue(newest.out().endsWith("  file long  created\n"), newest::out);
     }
 
     @Test
@@ -338,7 +340,7 @@ class HistoryCommandTest {
         String edit = run("history", "--by=vim").out();
 
         assertEquals(2, edit.lines().count(), edit);
-        assertTrue(edit.contains("  987654/vim  "), edit);
+        assertTrue(edit.contains("  987654 (vim)  "), edit);
         assertEquals(edit, run("history", "--by=987654", "-n", "1").out());
         assertEquals(edit, run("history", "--since=7", "--until=8").out());
         assertEquals(edit, run("history", ON_A, "--since=7", "--until=2024-11-22T15:08:30Z").out());
@@ -362,7 +364,7 @@ class HistoryCommandTest {
 
         // then
         assertEquals(2, found.lines().count(), found);
-        assertTrue(found.endsWith("  ahead\n"), found);
+        assertTrue(found.endsWith("  file ahead  created\n"), found);
     }
 
     @Test

@@ -69,31 +69,22 @@ class DayIT {
     }
 
     @Test
-    void shouldShowOneLineForEachSaveWithItsAuthor() throws Exception {
+    void shouldShowOneChangeForEachSaveWithItsAuthor() throws Exception {
         // given
         Process services = shell(0, HA);
         Until.holds("HA writes", () -> Files.exists(daemon.mount("nodes/node1/lrm_status")));
 
         // when
         try {
-            save(ANNA, "sh", "new", "echo 'dir: local' >storage.cfg");
-            save(BEN, "vim", "changed", isInstalled("vim") ? VIM : AS_VIM);
-            save(ANNA, "nano", "changed", isInstalled("nano") ? NANO : AS_NANO);
-            save(BEN, "sed", "changed", "sed -i s/dir/nfs/ storage.cfg");
-            save(
-                    ANNA,
-                    "cp",
-                    "changed",
-                    "echo 'dir: cp' >/tmp/$$; cp /tmp/$$ storage.cfg; rm /tmp/$$");
-            save(
-                    BEN,
-                    "python3",
-                    "changed",
-                    "python3 -c \"open('storage.cfg','w').write('dir: py')\"");
+            save(ANNA, "sh", "echo 'dir: local' >storage.cfg");
+            save(BEN, "vim", isInstalled("vim") ? VIM : AS_VIM);
+            save(ANNA, "nano", isInstalled("nano") ? NANO : AS_NANO);
+            save(BEN, "sed", "sed -i s/dir/nfs/ storage.cfg");
+            save(ANNA, "cp", "echo 'dir: cp' >/tmp/$$; cp /tmp/$$ storage.cfg; rm /tmp/$$");
+            save(BEN, "python3", "python3 -c \"open('storage.cfg','w').write('dir: py')\"");
             save(
                     ANNA,
                     "python3",
-                    "changed",
                     """
                     python3 -c "
                     import os, shutil, tempfile
@@ -103,16 +94,11 @@ class DayIT {
             save(
                     BEN,
                     "perl",
-                    "changed",
                     """
                     perl -e 'my $name = "storage.cfg.tmp.$$"; open(my $file, ">", $name);
                     print $file "dir: perl\\n"; close $file; rename $name, "storage.cfg"'""");
-            save(
-                    ANNA,
-                    "bash",
-                    "changed",
-                    "bash -c '{ printf a; printf b; printf c; } >storage.cfg'");
-            save(BEN, "rm", "deleted", "rm storage.cfg");
+            save(ANNA, "bash", "bash -c '{ printf a; printf b; printf c; } >storage.cfg'");
+            save(BEN, "rm", "rm storage.cfg");
         } finally {
             services.destroy();
             services.waitFor();
@@ -120,13 +106,15 @@ class DayIT {
 
         // then
         String file = daemon.mount("storage.cfg").toString();
-        assertEquals(expected, changes(daemon.run("history", file)));
+        assertEquals(expected, authors(daemon.run("history", file)));
         CommandRun whole = daemon.run("history", daemon.mount().toString());
-        List<String> ofFile =
-                changes(whole).stream().filter(line -> line.endsWith("storage.cfg")).toList();
-        assertEquals(expected, ofFile);
+        List<String> ofPeople = authors(whole).stream().filter(by -> by.startsWith("100")).toList();
+        assertEquals(expected, ofPeople);
+        assertTrue(
+                whole.out().matches("(?s).*\\(perl\\) +storage perl +created \\(dir\\)\n.*"),
+                whole::out);
         List<String> lines = whole.out().lines().toList();
-        assertTrue(lines.size() <= 24, whole::out);
+        assertTrue(lines.size() <= 32, whole::out);
         assertTrue(lines.stream().allMatch(line -> line.length() <= 80), whole::out);
 
         // when the last one is taken back by the number that is shown
@@ -148,13 +136,13 @@ class DayIT {
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
     }
 
-    /** Has a user save a file, and notes the line that is expected for it. */
-    private void save(int user, String program, String what, String command) throws Exception {
+    /** Has a user save a file, and notes the author that is expected for it. */
+    private void save(int user, String program, String command) throws Exception {
         boolean isReal = isInstalled(program);
         Process saving = shell(user, command + "\n" + PAUSE);
         assertTrue(saving.waitFor(5, TimeUnit.MINUTES), command);
         assertEquals(0, saving.exitValue(), command);
-        expected.add(user + "/" + (isReal ? program : "sh") + " " + what + " storage.cfg");
+        expected.add(user + " (" + (isReal ? program : "sh") + ")");
     }
 
     /** Starts a shell in the mount, with the login of a user unless that is 0. */
@@ -167,15 +155,15 @@ class DayIT {
                 .start();
     }
 
-    /** The authors, words and paths of a history. */
-    private static List<String> changes(CommandRun history) {
+    /** The author of each change of a history, which has a line for each object. */
+    private static List<String> authors(CommandRun history) {
         return history.requireSuccess()
                 .out()
                 .lines()
                 .skip(1)
-                .map(line -> line.strip().split(" +", 5))
-                .map(cells -> cells[3] + " " + cells[4])
-                .map(line -> line.replaceAll(" +", " "))
+                .map(line -> List.of(line.strip().split("  +")).subList(0, 3))
+                .distinct()
+                .map(cells -> cells.get(2))
                 .toList();
     }
 }

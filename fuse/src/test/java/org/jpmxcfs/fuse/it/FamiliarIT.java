@@ -214,7 +214,7 @@ class FamiliarIT {
 
         // when, then
         assertTrue(here("journal", "stat").out().contains(daemon.data("journal").toString()));
-        assertTrue(here("history", "storage.cfg").out().contains("storage.cfg"));
+        assertTrue(here("history", "storage.cfg").out().contains("storage changed"));
         assertTrue(here("diff", "storage.cfg").out().contains("+dir: changed"));
         here("restore", "storage.cfg", "--at=" + then);
         assertEquals("dir: local\n", Files.readString(file));

@@ -47,7 +47,7 @@ class HiddenProcessesIT {
 
             // then
             run.requireSuccess();
-            assertTrue(run.out().contains("root/sh"), run::toString);
+            assertTrue(run.out().contains("root (sh)"), run::toString);
         }
     }
 

@@ -45,6 +45,7 @@ class HostedCommandsIT {
             strings = {
                 "history MOUNT/storage.cfg",
                 "history storage.cfg --json --data-dir DATA",
+                "blame MOUNT/storage.cfg",
                 "diff MOUNT/storage.cfg",
                 "show MOUNT/storage.cfg --at=-0s",
                 "log --data-dir=DATA",

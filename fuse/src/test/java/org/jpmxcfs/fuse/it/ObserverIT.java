@@ -245,7 +245,7 @@ class ObserverIT {
                 .filter(child -> child.info().command().equals(Optional.of(PEER)))
                 .forEach(ProcessHandle::destroyForcibly);
         Until.holds("dead", () -> run(launcher("health")).out().contains("start pve-cluster"));
-        assertTrue(jpmxcfs("history").contains("storage.cfg"));
+        assertTrue(jpmxcfs("history").contains("storage local"));
         run("umount", "/etc/pve").requireSuccess();
         started.add(
                 new ProcessBuilder(command(PEER, "-l", "-f"))

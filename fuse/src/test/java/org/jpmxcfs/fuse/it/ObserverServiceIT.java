@@ -59,7 +59,7 @@ class ObserverServiceIT {
                 "observing",
                 () -> system.sh("jpmxcfs status /etc/pve || true").contains("observer"));
         system.sh("echo 'dir: local' >/etc/pve/storage.cfg");
-        Until.holds("seen", () -> system.sh("jpmxcfs history").contains("storage.cfg"));
+        Until.holds("seen", () -> system.sh("jpmxcfs history").contains("storage local"));
 
         // then
         assertEquals(before, system.sh(CHECKSUMS));
@@ -72,7 +72,7 @@ class ObserverServiceIT {
 
         // then
         String history = system.sh("jpmxcfs history storage.cfg");
-        assertTrue(history.contains("new") && history.contains("changed"), history);
+        assertTrue(history.contains("storage local") && history.contains("storage other"), history);
         assertTrue(system.run("systemctl", "is-active", "jpmxcfs-observe").status() != 0);
     }
 }

@@ -114,7 +114,7 @@ class NodeStatusTest {
                         + "'oldestUnsyncedMillis':4,'longestUnsyncedMillis':5,'syncs':6,"
                         + "'diskBytes':7,'ageSeconds':8,'writtenBytes':9,'writtenADayBytes':10,"
                         + "'lastError':'','auditTrouble':'','retentionTrouble':'',"
-                        + "'historyLoss':''},"
+                        + "'historyLoss':'','viewTrouble':''},"
                         + "'database':{'flushedIndex':1,'lagMillis':2,'pendingBytes':3,"
                         + "'isWhole':true,'flushes':4,'failedFlushes':5,'writtenBytes':6,"
                         + "'writtenADayBytes':7,'lastError':'','mended':''},"
@@ -224,7 +224,7 @@ class NodeStatusTest {
                 true,
                 "",
                 new Tree(1, 2, 3, 4, 5, "6"),
-                new Journal(1, 2, 3, 4, 5, 6, 7L, 8L, 9, 10L, "", "", "", ""),
+                new Journal(1, 2, 3, 4, 5, 6, 7L, 8L, 9, 10L, "", "", "", "", ""),
                 new Database(1, 2, 3, true, 4, 5, 6, 7L, "", ""),
                 new Ipc("s", 1, 2),
                 null,

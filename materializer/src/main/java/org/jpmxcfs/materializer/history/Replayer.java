@@ -160,7 +160,8 @@ public final class Replayer implements AutoCloseable {
         }
     }
 
-    void handOver() throws IOException {
+    /** Passes the pending changes on, and frees what was deleted or replaced so far. */
+    public void handOver() throws IOException {
         Changes changes = tree.drainChanges();
         sink.store(changes);
         tree.flushed(changes);

@@ -1,22 +1,30 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
+import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.history.TimeText;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.log.model.TreePaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,20 +33,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "diff",
         description = {
-            "Show how a file, or all files below a directory, changed between two moments.",
+            "Show how a guest, a file, or all files below a directory changed between two moments.",
             "Without --from: what the newest change did; changes within 2 s of each other count as"
                     + " one."
         },
         footer = {
             "  jpmxcfs diff storage.cfg",
             "  jpmxcfs diff --from='yesterday 9:00' --stat",
-            "  jpmxcfs diff qemu-server/100.conf --from='yesterday 9:00' --to=-1h"
+            "  jpmxcfs diff 100 --from='yesterday 9:00' --to=-1h"
         })
 public final class DiffCommand extends PrintingCommand implements ReadingCommand {
     @Parameters(
             arity = "0..1",
-            paramLabel = "PATH",
-            description = TreePath.FORMS + " (default: the whole tree).")
+            paramLabel = "GUEST|PATH",
+            description = ViewAccess.FORMS + " (default: the whole tree).")
     private String path = "/";
 
     @Mixin private NodeDirOption dataDir;
@@ -63,6 +71,14 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
     @Option(names = "--stat", description = "Only show how many lines of each file differ.")
     private boolean isStat;
 
+    @Option(
+            names = "--with-private",
+            description =
+                    "Show passwords, priv and private keys also on a terminal; a pipe always gets them.")
+    private boolean withPrivate;
+
+    private Subject subject; // null before it is read
+
     @Override
     protected void run() throws IOException {
         Terminal terminal = Terminal.ofOutput();
@@ -75,7 +91,7 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
         } else {
             boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
             files.stream()
-                    .map(FileDifference::unified)
+                    .map(isScreen && !withPrivate ? this::withoutSecrets : FileDifference::unified)
                     .flatMap(List::stream)
                     .map(terminal::diffLine)
                     // A program such as patch needs each byte.
@@ -83,19 +99,53 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
         }
     }
 
+    /** A secret file is shown if it was asked for by its own path. */
+    private List<String> withoutSecrets(FileDifference file) {
+        return file.isSecret() && !TreePaths.isSecret(subject.path())
+                ? List.of(
+                        Printable.path(file.pathAfter())
+                                + " differs (secret; --with-private shows it)")
+                : file.masked().unified();
+    }
+
     private List<FileDifference> read() throws IOException {
-        TreePath treePath = TreePath.of(path);
-        try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
-                ProgressLine progress = reading()) {
-            return Comparison.of(
-                            open,
-                            treePath.name(),
-                            Optional.ofNullable(from),
-                            Optional.ofNullable(to),
-                            isAll ? any -> true : ChangeFilter.configurationIn(treePath.name()),
-                            Long.MAX_VALUE,
-                            progress)
-                    .files();
+        DataDirectory data = dataDir.withJournalOf(TreePath.of(path));
+        OptionalLong end = ViewAccess.indexAt(data, Optional.ofNullable(to));
+        try (ProgressLine progress = reading()) {
+            subject = ViewAccess.subject(data, path, end, progress);
+            if (subject instanceof Subject.OfGuest of) {
+                return ofGuest(data, of, end, progress);
+            }
+            try (OpenPast open = OpenPast.of(data)) {
+                return Comparison.of(
+                                open,
+                                subject.path(),
+                                Optional.ofNullable(from),
+                                Optional.ofNullable(to),
+                                isAll ? any -> true : ChangeFilter.configurationIn(subject.path()),
+                                Long.MAX_VALUE,
+                                progress)
+                        .files();
+            }
+        }
+    }
+
+    private List<FileDifference> ofGuest(
+            DataDirectory data, Subject.OfGuest subject, OptionalLong end, ProgressLine progress)
+            throws IOException {
+        try (HistoryView view = ViewAccess.open(data, progress);
+                OpenPast open = OpenPast.of(data)) {
+            long last = end.orElse(open.timeline().lastIndex());
+            long first =
+                    from == null
+                            ? view.beforeNewestChange(subject, last)
+                            : from.index(open.timeline());
+            Comparison.requireOrder(first, last);
+            try (PastState earlier = open.at(first, progress);
+                    PastState later = open.at(last, progress)) {
+                FileDifference file = subject.guest().between(earlier, later);
+                return Arrays.equals(file.before(), file.after()) ? List.of() : List.of(file);
+            }
         }
     }
 

@@ -7,57 +7,54 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.ChangeOptions;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
 import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.Pager;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.Printable;
-import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.ChangeFilter;
-import org.jpmxcfs.fuse.history.EditContents;
-import org.jpmxcfs.fuse.history.EditGrouping;
-import org.jpmxcfs.fuse.history.EditSearch;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
-import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.history.PathGlob;
+import org.jpmxcfs.fuse.history.StepListing;
+import org.jpmxcfs.fuse.history.SupersededChange;
 import org.jpmxcfs.fuse.history.TimeText;
-import org.jpmxcfs.fuse.history.audit.RedactedEntries;
+import org.jpmxcfs.fuse.history.audit.RemovedVersions;
 import org.jpmxcfs.fuse.history.git.ExportScope;
 import org.jpmxcfs.fuse.history.git.FastExport;
 import org.jpmxcfs.fuse.history.git.GitStream;
 import org.jpmxcfs.fuse.history.git.ImportingRepository;
-import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.history.view.Change;
+import org.jpmxcfs.fuse.history.view.ChangeContents;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.CompleteListing;
+import org.jpmxcfs.fuse.history.view.GuestLife;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.status.StatusJson;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
-import org.jpmxcfs.materializer.history.OverwrittenChange;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
-import org.jpmxcfs.materializer.tree.Attributes;
-import org.jpmxcfs.materializer.views.Guest;
-import org.jpmxcfs.materializer.views.GuestPath;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,29 +64,29 @@ import picocli.CommandLine.Parameters;
         name = "history",
         subcommands = HistoryRedactCommand.class,
         description = {
-            "Show the changes of a file, also under former names, or of all files below a directory.",
-            "The id of a guest, or a name that it has or had, stands for its configuration."
-                    + " Oldest change first. A save is one line, whatever steps the program took. The number in"
-                    + " front is the one for --undo and --at of 'restore'. Locks, states that"
+            "Show who changed which setting of a guest, a storage or any other object, and when.",
+            "Oldest change first. A task of Proxmox is one change, whatever files and steps it took."
+                    + " The number in front is the one for undo and --at. A guest keeps its history"
+                    + " when it migrates or gets another name. Changes of locks alone, states that"
                     + " services write, and files that editors leave are shown with --all."
         },
         footer = {
-            "  jpmxcfs history storage.cfg -p",
-            "  jpmxcfs history webserver -p",
             "  jpmxcfs history --since='yesterday 9:00' --by=anna",
-            "  jpmxcfs history /etc/pve/qemu-server/100.conf -n 5",
+            "  jpmxcfs history db --setting=memory",
+            "  jpmxcfs history --search=vm-110-disk-1",
+            "  jpmxcfs history storage.cfg -p -n 5",
             "  jpmxcfs history --superseded",
             "  jpmxcfs history redact storage.cfg --at=4711",
             "  jpmxcfs history --fast-export | git -C /root/mirror.git fast-import"
         })
 public final class HistoryCommand extends PrintingCommand implements ReadingCommand {
-    /** How often to check that the output is still read, in changes. */
-    private static final int FLUSH_EVERY_CHANGES = 1 << 10;
+    /** How often to check that the output is still read, in steps. */
+    private static final int FLUSH_EVERY_STEPS = 1 << 10;
 
     @Parameters(
             arity = "0..1",
-            paramLabel = "PATH",
-            description = TreePath.FORMS + " (default: the whole tree).")
+            paramLabel = "GUEST|PATH",
+            description = ViewAccess.FORMS + " (default: the whole tree).")
     private String path = "/";
 
     @Mixin private NodeDirOption dataDir;
@@ -112,6 +109,18 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             paramLabel = "USER|PROGRAM",
             description = "Only what this user, or this program, has changed.")
     private String by;
+
+    @Option(
+            names = "--setting",
+            paramLabel = "NAME",
+            description = "Only changes of this setting; * stands for anything, as in 'net*'.")
+    private String setting;
+
+    @Option(
+            names = "--search",
+            paramLabel = "TEXT",
+            description = "Only changes in which a value with this text came or went.")
+    private String search;
 
     @Option(
             names = {"-n", "--lines"},
@@ -157,6 +166,13 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
 
     @Mixin private JsonOption json;
 
+    @Option(
+            names = "--objects",
+            description =
+                    "With --json: each change with its objects and settings, in place of the steps of"
+                            + " files. --setting and --search imply it.")
+    private boolean isByObjects;
+
     @Override
     public boolean onlyReads() {
         return !forGit;
@@ -181,142 +197,171 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             return;
         }
         warnWithout("--with-private", "--fast-export", "--patch");
-        if (withPatch && isBySteps()) {
+        if (withPatch && (json.isWanted() || changes.isBySteps(false))) {
             throw misuse("--patch shows whole changes, to people: leave out --steps and --json");
         }
         if (changes.isContradictory()) {
             throw misuse("choose one of --oneline and --steps");
         }
-        try (Pager pager = Pager.on(out)) {
-            out = pager.out();
-            print();
+        boolean needsObjects = isByObjects || setting != null || search != null;
+        if (needsObjects && changes.isBySteps(false)) {
+            throw misuse("--steps shows files: leave out --objects, --setting and --search");
         }
-    }
-
-    private void print() throws IOException {
         TreePath treePath = TreePath.of(path);
         DataDirectory data = dataDir.withJournalOf(treePath);
-        ChangeFilter filter;
-        boolean isFound;
+        boolean isByFiles = changes.isBySteps(false) || (json.isWanted() && !needsObjects);
+        try (Pager pager = Pager.on(out)) {
+            out = pager.out();
+            if (isByFiles) {
+                printFiles(data);
+            } else {
+                printObjects(data, treePath.name());
+            }
+        }
+    }
+
+    // --- objects and settings -------------------------------------------------------------------
+
+    private void printObjects(DataDirectory data, String name) throws IOException {
+        try (HistoryView view = open(data)) {
+            Subject subject =
+                    view.guests().subject(path, name, view.changeAt(Optional.ofNullable(until)));
+            ChangeQuery query =
+                    new ChangeQuery(
+                            subject,
+                            filter(any -> true),
+                            Optional.ofNullable(setting),
+                            Optional.ofNullable(search),
+                            changes.isAll());
+            if (subject instanceof Subject.OfGuest of) {
+                noteOtherGuests(view.guests().withId(of.guest().path().id()));
+            }
+            if (withPatch ? printPatches(data, view, query) : printChanges(data, view, query)) {
+                return;
+            }
+            try (OpenPast open = OpenPast.of(data);
+                    LiveHistory history = live(open)) {
+                requireKnown(history, subject);
+            }
+            noteNothing();
+        }
+    }
+
+    private void noteOtherGuests(List<GuestLife> withId) {
+        if (withId.size() > 1 && !json.isWanted()) {
+            note(
+                    "this id was also that of %s, not shown here; a guest is also found by its name, or with --until"
+                            .formatted(Plural.of(withId.size() - 1, "other guest")));
+        }
+    }
+
+    private boolean printChanges(DataDirectory data, HistoryView view, ChangeQuery query)
+            throws IOException {
+        HistoryOutput output = new HistoryOutput(out, json.isWanted(), query::words, removed(data));
+        forEach(data, view, query, output::add);
+        return output.finish();
+    }
+
+    /** Prints a heading and the difference of each file, as git does. */
+    private boolean printPatches(DataDirectory data, HistoryView view, ChangeQuery query)
+            throws IOException {
+        List<Change> found = new ArrayList<>();
+        forEach(data, view, query, found::add);
+        Terminal terminal = Terminal.ofOutput();
+        boolean isAskedFor = withPrivate || TreePaths.isSecret(query.subject().path());
+        try (OpenPast open = OpenPast.of(data)) {
+            ChangeContents.forEach(
+                    open.timeline(),
+                    found,
+                    ProgressListener.NONE,
+                    (change, file) -> {
+                        out.println(terminal.yellow(HistoryOutput.heading(change)));
+                        if (file.isSecret() && !isAskedFor) {
+                            out.println("(secret; --with-private shows it)");
+                        } else {
+                            FileDifference shown = withPrivate ? file : file.masked();
+                            shown.unified().stream().map(terminal::diffLine).forEach(out::println);
+                        }
+                        out.println();
+                    });
+        }
+        return !found.isEmpty();
+    }
+
+    private void forEach(
+            DataDirectory data, HistoryView view, ChangeQuery query, Predicate<Change> action)
+            throws IOException {
+        if (query.isAnsweredByView()) {
+            if (count == null) {
+                view.forEach(query, action);
+            } else {
+                view.newest(query, count).forEach(action::test);
+            }
+            return;
+        }
         try (OpenPast open = OpenPast.of(data);
                 LiveHistory history = live(open)) {
-            String name = placeOf(treePath.name(), open, history);
-            filter = filter(name);
-            Map<Long, RedactedEntries.Redacted> removals =
-                    RedactedEntries.of(data).byChange(history);
-            isFound =
-                    withPatch
-                            ? printPatches(open, history, name, filter)
-                            : printChanges(history, name, filter, removals);
-        }
-        if (!isFound && !json.isWanted()) {
-            note(nothing(filter));
-        }
-    }
-
-    /** Who removed a content that a step of the change wrote; empty if it is there. */
-    private static String removalIn(
-            PathChange change, Map<Long, RedactedEntries.Redacted> removals) {
-        for (Map.Entry<Long, RedactedEntries.Redacted> removal : removals.entrySet()) {
-            long index = removal.getKey();
-            RedactedEntries.Redacted by = removal.getValue();
-            boolean isStep =
-                    index >= change.firstIndex()
-                            && index < change.index()
-                            && Names.toText(change.place()).equals(by.path());
-            if (index == change.index() || isStep) {
-                String time = Facts.timeOfMillis(by.timeMillis());
-                return "by %s on %s, %s".formatted(by.user(), by.node(), time);
+            CompleteListing listing = new CompleteListing(view, history, query);
+            if (count == null) {
+                listing.forEach(action);
+            } else {
+                listing.newest(Math.max(0, count)).forEach(action::test);
             }
         }
-        return "";
     }
 
-    /** The path itself or, if nothing was ever there, that of the guest with this id or name. */
-    private String placeOf(String name, OpenPast open, LiveHistory history) throws IOException {
-        if (name.isEmpty() || history.knows(name)) {
-            return name;
-        }
-        Optional<String> guest = Optional.empty();
-        if (!name.contains("/")) {
-            try (ProgressLine progress = reading()) {
-                guest = findGuest(name, open, history, progress);
-            }
-        }
-        if (guest.isEmpty()) {
-            throw new UserException(
-                    "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history .'"
-                            .formatted(Printable.path(name)));
-        }
-        note(Printable.path(name) + " is " + Printable.path(guest.get()));
-        return guest.get();
-    }
+    // --- files and their steps ------------------------------------------------------------------
 
-    private boolean printChanges(
-            LiveHistory history,
-            String name,
-            ChangeFilter filter,
-            Map<Long, RedactedEntries.Redacted> removals)
-            throws IOException {
+    private void printFiles(DataDirectory data) throws IOException {
+        Subject subject;
+        try (ProgressLine progress = reading()) {
+            subject = ViewAccess.subject(data, path, OptionalLong.empty(), progress);
+        }
+        if (subject instanceof Subject.OfGuest) {
+            note(Printable.line(path) + " is " + Printable.path(subject.path()));
+        }
+        RemovedVersions removed = removed(data);
         ChangeOutput output = new ChangeOutput(out, changes.form(json.isWanted()));
-        NodeNames nodes = history.nodes();
-        boolean isFound =
-                forEach(
-                        history,
-                        name,
-                        filter,
-                        change -> output.add(change, nodes, removalIn(change, removals)));
-        output.print();
-        return isFound;
-    }
-
-    /** Prints a heading and the difference of each change that matches, as git does. */
-    private boolean printPatches(
-            OpenPast open, LiveHistory history, String name, ChangeFilter filter)
-            throws IOException {
-        List<PathChange> changes = new ArrayList<>();
-        forEach(history, name, filter, change -> changes.addAll(byFile(change, name, filter)));
-        Terminal terminal = Terminal.ofOutput();
-        NodeNames nodes = history.nodes();
-        AuthorText authors = new AuthorText();
-        Predicate<String> isHidden =
-                withPrivate || TreePaths.isSecret(name) ? any -> false : TreePaths::isSecret;
-        EditContents.forEach(
-                open.timeline(),
-                changes,
-                ProgressListener.NONE,
-                (change, file) -> {
-                    String heading =
-                            "%d  %s  %s on %s: %s %s"
-                                    .formatted(
-                                            change.index(),
-                                            Facts.timeOfMillis(change.timeMillis()),
-                                            authors.of(change.by()),
-                                            nodes.of(change.origin()),
-                                            ChangeOutput.word(change),
-                                            Printable.path(change.place()));
-                    out.println(terminal.yellow(heading));
-                    if (isHidden.test(change.path()) || isHidden.test(change.place())) {
-                        out.println("(secret; --with-private shows it)");
-                    } else {
-                        FileDifference shown = withPrivate ? file : file.masked();
-                        shown.unified().stream().map(terminal::diffLine).forEach(out::println);
-                    }
-                    out.println();
-                });
-        return !changes.isEmpty();
-    }
-
-    /** A change; for a transfer, one change for each wanted file that it has changed. */
-    private static List<PathChange> byFile(PathChange change, String name, ChangeFilter filter) {
-        if (change.takeover() == null) {
-            return List.of(change);
+        AtomicLong printed = new AtomicLong();
+        try (OpenPast open = OpenPast.of(data);
+                LiveHistory history = live(open)) {
+            requireKnown(history, subject);
+            NodeNames nodes = history.nodes();
+            Predicate<PathChange> print =
+                    change -> {
+                        Optional<String> removal =
+                                removed.in(change.place(), change.firstIndex(), change.index())
+                                        .map(HistoryOutput::removal);
+                        output.add(change, nodes, removal.orElse(""));
+                        // The output is closed by "| head".
+                        return printed.incrementAndGet() % FLUSH_EVERY_STEPS != 0
+                                || !out.checkError();
+                    };
+            StepListing listing =
+                    new StepListing(
+                            history,
+                            subject.path(),
+                            filter(changes.filesIn(subject.path(), json.isWanted())),
+                            change -> subject.mayHave(change.index()),
+                            changes.isBySteps(json.isWanted()));
+            if (count == null) {
+                listing.forEach(print);
+            } else {
+                listing.newest(Math.max(0, count)).forEach(print::test);
+            }
         }
-        String asked = change.path().isEmpty() ? name : change.path(); // maybe a former name
-        return change.byPath()
-                .filter(file -> asked.isEmpty() || (file.path() + '/').startsWith(asked + '/'))
-                .filter(file -> filter.path().test(file.path()))
-                .toList();
+        output.print();
+        if (printed.get() == 0) {
+            noteNothing();
+        }
+    }
+
+    // --- both -----------------------------------------------------------------------------------
+
+    private HistoryView open(DataDirectory data) throws IOException {
+        try (ProgressLine progress = reading()) {
+            return ViewAccess.open(data, progress);
+        }
     }
 
     private LiveHistory live(OpenPast open) throws IOException {
@@ -325,55 +370,28 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    /** Passes on the changes that match, or the newest of them. Returns whether there are any. */
-    private boolean forEach(
-            LiveHistory history, String name, ChangeFilter filter, Consumer<PathChange> action)
-            throws IOException {
-        if (count != null) {
-            List<PathChange> newest =
-                    new EditSearch(history, name, isBySteps(), Integer.MAX_VALUE)
-                            .newest(Long.MAX_VALUE, Math.max(0, count), filter);
-            newest.forEach(action);
-            return !newest.isEmpty();
+    private RemovedVersions removed(DataDirectory data) throws IOException {
+        try (ProgressLine progress = reading()) {
+            return RemovedVersions.of(data, progress);
         }
-        AtomicLong matched = new AtomicLong();
-        Consumer<PathChange> match =
-                change -> {
-                    if (filter.matches(change)) {
-                        matched.incrementAndGet();
-                        action.accept(change);
-                    }
-                };
-        EditGrouping grouping = new EditGrouping(match);
-        AtomicLong read = new AtomicLong();
-        history.forEach(
-                name,
-                filter.after(history),
-                filter.last(history),
-                filter.selection(),
-                step -> {
-                    if (isBySteps()) {
-                        match.accept(step);
-                    } else {
-                        grouping.add(step);
-                    }
-                    // The output is closed by "| head".
-                    return read.incrementAndGet() % FLUSH_EVERY_CHANGES != 0 || !out.checkError();
-                });
-        grouping.finish();
-        return matched.get() > 0;
     }
 
-    private boolean isBySteps() {
-        return changes.isBySteps(json.isWanted());
+    private static void requireKnown(LiveHistory history, Subject subject) throws IOException {
+        if (subject instanceof Subject.OfPath of
+                && !of.path().isEmpty()
+                && !history.knows(of.path())) {
+            throw new UserException(
+                    "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history'"
+                            .formatted(Printable.path(of.path())));
+        }
     }
 
-    private ChangeFilter filter(String name) throws UserException {
+    private ChangeFilter filter(Predicate<String> files) throws UserException {
         return new ChangeFilter(
                 Optional.ofNullable(since),
                 Optional.ofNullable(until),
                 Optional.ofNullable(by),
-                changes.filesIn(name, json.isWanted()).and(excluded().negate()));
+                files.and(excluded().negate()));
     }
 
     private Predicate<String> excluded() throws UserException {
@@ -384,25 +402,28 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         return left;
     }
 
-    private String nothing(ChangeFilter filter) {
-        if (filter.isEmpty()) {
-            return "nothing has changed yet";
+    private void noteNothing() {
+        if (json.isWanted()) {
+            return;
         }
-        return until == null && by == null ? "no change since then" : "no such change";
+        if (until != null || by != null || setting != null || search != null) {
+            note("no such change");
+        } else {
+            note(since == null ? "nothing has changed yet" : "no change since then");
+        }
     }
 
+    // --- other questions ------------------------------------------------------------------------
+
     private void printSuperseded() throws IOException {
-        TreePath treePath = TreePath.of(path);
-        OverwrittenChange.Found found;
-        try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
-                ProgressLine progress = reading()) {
-            found = OverwrittenChange.in(open.timeline(), progress);
+        DataDirectory data = dataDir.withJournalOf(TreePath.of(path));
+        List<SupersededChange> changes;
+        try (ProgressLine progress = reading()) {
+            String name = ViewAccess.subject(data, path, OptionalLong.empty(), progress).path();
+            try (OpenPast open = OpenPast.of(data)) {
+                changes = SupersededChange.in(open, name, progress);
+            }
         }
-        List<Superseded> changes =
-                found.changes().stream()
-                        .filter(overwritten -> overwritten.change().isIn(treePath.name()))
-                        .map(overwritten -> Superseded.of(overwritten, found.nodes()))
-                        .toList();
         if (json.isWanted()) {
             changes.forEach(change -> out.println(StatusJson.tree(change)));
         } else if (changes.isEmpty()) {
@@ -413,32 +434,6 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             out.println(
                     "Bring a change back with 'jpmxcfs restore PATH --at=AT'; if a file was removed,"
                             + " add --exact.");
-        }
-    }
-
-    /** What the state of the leader has taken away; there is no node if that was a removal. */
-    private record Superseded(
-            long at,
-            long timeMillis,
-            String leader,
-            String path,
-            boolean removed,
-            String node,
-            Long changedMillis,
-            Boolean directory,
-            Integer bytes) {
-        static Superseded of(OverwrittenChange.Logged overwritten, NodeNames nodes) {
-            Attributes changed = overwritten.change().changed().orElse(null);
-            return new Superseded(
-                    overwritten.index(),
-                    overwritten.timeMillis(),
-                    nodes.of(overwritten.leader()),
-                    Names.toText(overwritten.change().path()),
-                    changed == null,
-                    changed == null ? null : nodes.of(changed.writer()),
-                    changed == null ? null : (Long) (changed.mtime() * 1_000),
-                    changed == null ? null : (Boolean) changed.isDirectory(),
-                    changed == null ? null : (Integer) changed.size());
         }
     }
 
@@ -477,44 +472,5 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         err.printf(
                 "%s up to entry %d; continue later with --since=%d%n",
                 Plural.of(exported.commitCount(), "commit"), exported.index(), exported.index());
-    }
-
-    /** Finds the configuration of a guest by its id, its name, or a name that it once had. */
-    private static Optional<String> findGuest(
-            String idOrName, OpenPast past, LiveHistory history, ProgressListener progress)
-            throws IOException {
-        Moment now = Moment.after(past.timeline().lastIndex());
-        try (PastState state = past.at(now, progress)) {
-            for (Guest guest : state.tree().guests().list()) {
-                String path = guest.path().toString();
-                byte[] config = state.content(path).orElse(new byte[0]);
-                if (isGuest(idOrName, path, config)) {
-                    return Optional.of(path);
-                }
-            }
-        }
-        ChangeFilter ofGuests = ChangeFilter.ALL.of(path -> GuestPath.parse(path) != null);
-        List<PathChange> changes =
-                new EditSearch(history, "nodes")
-                        .newest(Long.MAX_VALUE, Integer.MAX_VALUE, ofGuests);
-        AtomicReference<String> found = new AtomicReference<>();
-        EditContents.forEach(
-                past.timeline(),
-                changes,
-                progress,
-                (change, file) -> {
-                    byte[] config = file.after() == null ? file.before() : file.after();
-                    if (config != null && isGuest(idOrName, change.place(), config)) {
-                        found.set(change.place());
-                    }
-                });
-        return Optional.ofNullable(found.get());
-    }
-
-    private static boolean isGuest(String idOrName, String path, byte[] config) {
-        GuestPath guest = GuestPath.parse(path);
-        return guest != null
-                && (Long.toString(guest.id()).equals(idOrName)
-                        || GuestDefinition.of(config).name().equals(idOrName));
     }
 }

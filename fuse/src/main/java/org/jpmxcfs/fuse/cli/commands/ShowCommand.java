@@ -6,18 +6,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.history.TimeText;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
@@ -33,9 +37,11 @@ import picocli.CommandLine.Parameters;
             "Print a past version of a file, or the names in a past directory.",
             "Also finds files that were deleted or renamed since."
         },
-        footer = "  jpmxcfs show qemu-server/100.conf --at=-2h")
+        footer = {"  jpmxcfs show 100 --at=-2h", "  jpmxcfs show storage.cfg --at=4711"})
 public final class ShowCommand extends PrintingCommand implements ReadingCommand {
-    @Parameters(paramLabel = "PATH", description = TreePath.FORMS + "; / is the whole tree.")
+    @Parameters(
+            paramLabel = "GUEST|PATH",
+            description = ViewAccess.FORMS + "; / is the whole tree.")
     private String path;
 
     @Mixin private NodeDirOption dataDir;
@@ -54,10 +60,13 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
 
     private byte[] read() throws IOException {
         TreePath treePath = TreePath.of(path);
-        try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
+        DataDirectory data = dataDir.withJournalOf(treePath);
+        try (OpenPast open = OpenPast.of(data);
                 ProgressLine progress = reading();
                 PastState then = open.at(at, progress)) {
-            String name = then.nameOf(treePath.name());
+            Subject subject =
+                    ViewAccess.subject(data, path, OptionalLong.of(then.index()), progress);
+            String name = subject.pathIn(then);
             Optional<byte[]> content = then.content(name);
             if (content.isPresent() && RemovedContent.isIn(content.get())) {
                 throw new UserException(

@@ -40,7 +40,6 @@ public final class ChangeOutput {
     private final TextTable table;
     private final AuthorText authors = new AuthorText();
     private final PrintWriter out;
-    private final long nowMillis = System.currentTimeMillis();
     private long rowCount;
 
     public ChangeOutput(PrintWriter out, Form form) {
@@ -98,8 +97,14 @@ public final class ChangeOutput {
                 place(change, nodes) + (request.isEmpty() ? "" : "  (" + request + ")") + note);
     }
 
-    private String time(long millis, DateTimeFormatter recent) {
-        boolean isRecent = Math.abs(nowMillis - millis) < TimeUnit.DAYS.toMillis(300);
+    /** Day and minute; for an old change, the date. */
+    static String shortTime(long millis) {
+        return time(millis, RECENT);
+    }
+
+    private static String time(long millis, DateTimeFormatter recent) {
+        boolean isRecent =
+                Math.abs(System.currentTimeMillis() - millis) < TimeUnit.DAYS.toMillis(300);
         return (isRecent ? recent : OLD)
                 .format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()));
     }

@@ -21,6 +21,7 @@ import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.TreeListener;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
@@ -175,6 +176,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             materializer.flush();
             materializer.store().eraseRemnants();
             deleteKept(redaction);
+            DerivedDatabase.delete(data.view()); // it is built again from what is left
             done.add(redaction, removed.get());
             LOG.info(
                     "contents of {} were removed from the history: {}",

@@ -49,6 +49,10 @@ public final class RedactedEntries {
         return new RedactedEntries(file, stored.map(Stored::redacted).orElse(List.of()));
     }
 
+    public int count() {
+        return all.size();
+    }
+
     public boolean has(Redaction redaction) {
         return all.stream().anyMatch(redacted -> redacted.id().equals(redaction.id()));
     }

@@ -64,6 +64,11 @@ public final class ObjectFile {
         return Optional.of(new ObjectFile(form.get(), text)).filter(file -> !file.hasDuplicate);
     }
 
+    /** Whether the file at a path is of a kind that has objects. */
+    public static boolean hasObjects(String path) {
+        return formOf(path).isPresent();
+    }
+
     /** The key of the guest whose configuration has a path. */
     public static ObjectKey keyOf(GuestPath guest) {
         ObjectKind kind = guest.type() == GuestType.QEMU ? ObjectKind.VM : ObjectKind.CONTAINER;

@@ -37,6 +37,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.audit.ChainHead;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -110,6 +111,30 @@ class AuditTrailTest {
         Files.delete(dataDir.resolve("config.db"));
         try (StoredNode rebuilt = StoredNode.open(dataDir)) {
             assertArrayEquals(digest, StateCut.digestOf(rebuilt.materializer.tree()));
+        }
+    }
+
+    @Test
+    void shouldRemoveFromTheViewWhatIsNoKnownSecret() throws Exception {
+        try (StoredNode node = StoredNode.open(dataDir);
+                AuditTrail trail = trail(node, new StatusEntries("a", () -> 0))) {
+            // given
+            node.files().replace(FILE, Names.toBytes("nfs: a\n  options " + PASSWORD + "\n"));
+            long index = node.lastIndex();
+            node.files().replace(FILE, Names.toBytes("nfs: a\n  size 2\n"));
+            String[] blame = {"blame", FILE, "--at=" + index, "--data-dir=" + dataDir};
+            assertTrue(CommandRun.of(blame).out().contains(PASSWORD));
+
+            // when
+            redact(node, index);
+            assertTrue(trail.redact());
+
+            // then
+            assertFalse(holdsPassword());
+            assertEquals(1, CommandRun.of(blame).status());
+            assertTrue(
+                    CommandRun.of("blame", FILE, "--data-dir=" + dataDir).out().contains("size"));
+            assertFalse(holdsPassword());
         }
     }
 

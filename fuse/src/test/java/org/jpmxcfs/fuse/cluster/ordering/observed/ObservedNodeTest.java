@@ -295,7 +295,8 @@ class ObservedNodeTest {
         List<String> gaps =
                 history().lines().filter(line -> line.matches(".* [12] put.*")).toList();
         assertEquals(1, gaps.size(), gaps::toString);
-        assertTrue(gaps.get(0).matches(".* - +replaced +user.cfg .*"), gaps::toString);
+        assertTrue(gaps.get(0).matches(".* - +tree +replaced, .*"), gaps::toString);
+        assertTrue(history().matches("(?s).* user bob@pve +created\n"), history());
         assertTrue(history("user.cfg", "-p", "-n", "1").contains("+user:bob@pve:"));
         assertTrue(history("-p").contains("+user:bob@pve:"));
         assertFalse(history("-p").contains("manager_status"));

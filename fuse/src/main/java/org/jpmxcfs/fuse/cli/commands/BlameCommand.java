@@ -1,0 +1,124 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.ViewAccess;
+import org.jpmxcfs.fuse.cli.text.HistoryOutput;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cli.text.TextTable;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.history.Moment;
+import org.jpmxcfs.fuse.history.TimeText;
+import org.jpmxcfs.fuse.history.view.Blame;
+import org.jpmxcfs.fuse.history.view.ChangeJson;
+import org.jpmxcfs.fuse.history.view.GuestLife;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "blame",
+        description = {
+            "Show each setting of a guest or a file with its value, who set it, and when.",
+            "A guest is shown with its firewall, and a destroyed one as it last was. A setting that is"
+                    + " older than the history has no change."
+        },
+        footer = {
+            "  jpmxcfs blame 103",
+            "  jpmxcfs blame db --at=yesterday",
+            "  jpmxcfs blame firewall/cluster.fw"
+        })
+public final class BlameCommand extends PrintingCommand implements ReadingCommand {
+    @Parameters(paramLabel = "GUEST|PATH", description = ViewAccess.FORMS + ".")
+    private String word;
+
+    @Mixin private NodeDirOption dataDir;
+
+    @Option(
+            names = "--at",
+            paramLabel = "INDEX|TIME",
+            description = "As it was after this change, or at this time: " + TimeText.FORMS + ".")
+    private Moment at;
+
+    @Option(names = "--all", description = "Also show the settings of snapshots.")
+    private boolean isAll;
+
+    @Mixin private JsonOption json;
+
+    @Override
+    protected void run() throws IOException {
+        TreePath path = TreePath.of(word);
+        DataDirectory data = dataDir.withJournalOf(path);
+        OptionalLong index = ViewAccess.indexAt(data, Optional.ofNullable(at));
+        Subject subject;
+        List<Blame> all;
+        try (ProgressLine progress = reading();
+                HistoryView view = ViewAccess.open(data, progress)) {
+            subject = view.guests().guestOrPath(word, path.name(), index);
+            all = index.isPresent() ? view.blame(subject, index.getAsLong()) : view.blame(subject);
+        }
+        if (all.isEmpty()) {
+            throw new UserException(
+                    "%s is no guest and no file with settings%s; 'jpmxcfs history -p' shows the changes of any file"
+                            .formatted(Printable.line(word), at == null ? "" : " at that moment"));
+        }
+        List<Blame> shown = all.stream().filter(one -> isAll || !isInternal(one.key())).toList();
+        if (json.isWanted()) {
+            shown.forEach(one -> out.println(ChangeJson.of(one)));
+            return;
+        }
+        if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed() && at == null) {
+            note(Printable.line(of.guest() + " was destroyed; these were its last settings"));
+        }
+        print(shown, subject instanceof Subject.OfGuest);
+    }
+
+    private static boolean isInternal(ObjectKey key) {
+        return key.isSnapshot() || key.section().startsWith("special:");
+    }
+
+    private void print(List<Blame> all, boolean isOfGuest) {
+        TextTable table = new TextTable("CHANGE", "TIME", "BY", "SETTING", "VALUE");
+        for (Blame one : all) {
+            table.add(
+                    List.of(
+                            one.setBy().map(head -> Long.toString(head.number())).orElse("-"),
+                            one.setBy().map(HistoryOutput::time).orElse("-"),
+                            one.setBy().map(HistoryOutput::by).orElse("-"),
+                            Printable.line(
+                                    (owner(one.key(), isOfGuest) + " " + one.setting()).strip()),
+                            Printable.line(one.value())));
+        }
+        table.print(out);
+    }
+
+    /** What stands before the name of a setting: as much as tells it from the others. */
+    private static String owner(ObjectKey key, boolean isOfGuest) {
+        String section = key.section();
+        boolean isObvious = List.of(GuestLife.LOCATION, "rules", "options").contains(section);
+        String part = isObvious ? "" : section;
+        if (key.kind() == ObjectKind.GUEST_FIREWALL && isOfGuest) {
+            return ("firewall " + part).strip();
+        }
+        boolean isOnlyOne =
+                key.kind().isGuest()
+                        || key.kind().isFirewall()
+                        || key.kind() == ObjectKind.DATACENTER
+                        || key.kind() == ObjectKind.NODE;
+        return isOnlyOne ? part : key.toString();
+    }
+}

@@ -1,0 +1,103 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.log.util.WorkBudget;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+
+/**
+ * A value of a setting, and the change that set it. A setting of {@linkplain ValueForm#LINES
+ * lines}, such as the rules of a firewall, has one for each line.
+ *
+ * @param value with its secret masked
+ * @param setBy empty if the value is older than the history, or came with a version of its file
+ *     that cannot be read
+ */
+public record Blame(ObjectKey key, String setting, String value, Optional<ChangeHead> setBy) {
+    /** A row of the table {@code facts}, and the changes at its ends. */
+    private record Fact(String value, long setBy, long openedBy, long closedBy) {}
+
+    /** The settings of a guest and its firewall, or of all objects of a file, after an entry. */
+    static List<Blame> of(DerivedDatabase database, Subject subject, long index)
+            throws IOException {
+        String objects = "o.path = ?1";
+        Object which = subject.path();
+        if (subject instanceof Subject.OfGuest of) {
+            objects =
+                    """
+                    o.id IN (?1, (SELECT fw.id FROM objects guest JOIN objects fw USING (name)
+                        WHERE guest.id = ?1 AND fw.kind = 'guest-firewall'))""";
+            which = of.guest().life();
+        }
+        ChangeReader changes = new ChangeReader(database);
+        List<Blame> all = new ArrayList<>();
+        database.visit(
+                """
+                SELECT o.kind, o.name, k.section, k.name, t.text, f.set_by, f.object, f.key
+                FROM objects o CROSS JOIN facts f ON f.object = o.id
+                JOIN keys k ON k.id = f.key JOIN texts t ON t.id = f.value
+                WHERE %s AND f.since <= ?2 AND f.until > ?2 AND k.name != ?3
+                ORDER BY o.kind NOT IN ('vm', 'ct'), o.id, k.section, k.name"""
+                        .formatted(objects),
+                row -> {
+                    WorkBudget.check();
+                    ObjectKind kind = ObjectKind.ofLabel(row.text(1)).orElseThrow();
+                    ObjectKey key = new ObjectKey(kind, row.text(2), row.text(3));
+                    String setting = row.text(4);
+                    if (ValueForm.of(kind, setting) != ValueForm.LINES) {
+                        return all.add(
+                                new Blame(key, setting, row.text(5), changes.head(row.number(6))));
+                    }
+                    List<String> lines = ValueForm.LINES.items(row.text(5));
+                    long[] setBy =
+                            changesOfLines(database, row.number(7), row.number(8), index, lines);
+                    for (int i = 0; i < lines.size(); i++) {
+                        all.add(new Blame(key, setting, lines.get(i), changes.head(setBy[i])));
+                    }
+                    return true;
+                },
+                which,
+                index,
+                ViewSchema.EXISTS);
+        return all;
+    }
+
+    /** For each line the change that set the oldest value since which it was always there. */
+    private static long[] changesOfLines(
+            DerivedDatabase database, long object, long key, long index, List<String> lines)
+            throws IOException {
+        List<Fact> newestFirst =
+                database.list(
+                        """
+                        SELECT t.text, f.set_by, opened.change, closed.change FROM facts f
+                        JOIN texts t ON t.id = f.value
+                        LEFT JOIN steps opened ON opened.entry = f.since
+                        LEFT JOIN steps closed ON closed.entry = f.until
+                        WHERE f.object = ? AND f.key = ? AND f.since <= ? ORDER BY f.until DESC""",
+                        row -> new Fact(row.text(1), row.number(2), row.number(3), row.number(4)),
+                        object,
+                        key,
+                        index);
+        long[] setBy = new long[lines.size()];
+        Set<String> lasting = new HashSet<>(lines);
+        Fact later = null;
+        for (Fact fact : newestFirst) {
+            if (later != null && later.openedBy() != fact.closedBy()) {
+                break; // the setting was gone in between
+            }
+            lasting.retainAll(new HashSet<>(ValueForm.LINES.items(fact.value())));
+            for (int i = 0; i < lines.size(); i++) {
+                setBy[i] = lasting.contains(lines.get(i)) ? fact.setBy() : setBy[i];
+            }
+            later = fact;
+        }
+        return setBy;
+    }
+}

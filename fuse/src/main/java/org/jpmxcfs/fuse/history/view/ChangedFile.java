@@ -1,0 +1,73 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+
+/**
+ * What a change did to one file or directory. No other change touched it in between, so its two
+ * versions in the journal differ by exactly this change.
+ *
+ * @param pathBefore empty if it was created; in the form of {@link org.jpmxcfs.log.model.Names}
+ * @param pathAfter empty if it was deleted
+ * @param indexBefore the entry after which the journal has the earlier version
+ * @param indexAfter the entry after which the journal has the later version
+ * @param guest the guest whose configuration or firewall it is
+ * @param objects with secrets masked; a secret that has changed may have two equal values. A
+ *     migration is a change of the section {@link GuestLife#LOCATION}.
+ * @param hasOtherLines whether more than its objects may have changed: comments, or all of a file
+ *     that has no objects or could not be read
+ */
+public record ChangedFile(
+        Optional<String> pathBefore,
+        Optional<String> pathAfter,
+        long indexBefore,
+        long indexAfter,
+        boolean isDirectory,
+        Optional<Owner> guest,
+        List<ObjectChange> objects,
+        boolean hasOtherLines) {
+
+    /**
+     * A guest at the time of a change.
+     *
+     * @param life as in {@link GuestLife#life}
+     * @param name empty if it has none
+     */
+    public record Owner(long life, String name) {}
+
+    public ChangedFile {
+        objects = List.copyOf(objects);
+    }
+
+    /** Its last path. */
+    public String path() {
+        return pathAfter.or(() -> pathBefore).orElseThrow();
+    }
+
+    /** Its path, or both of a move. */
+    public List<String> paths() {
+        return Stream.concat(pathBefore.stream(), pathAfter.stream()).distinct().toList();
+    }
+
+    public boolean isOf(GuestLife life) {
+        return guest.filter(owner -> owner.life() == life.life()).isPresent();
+    }
+
+    /** This file with only some objects, and nothing else; empty if there are none. */
+    public Optional<ChangedFile> withOnly(List<ObjectChange> some) {
+        return some.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new ChangedFile(
+                                pathBefore,
+                                pathAfter,
+                                indexBefore,
+                                indexAfter,
+                                isDirectory,
+                                guest,
+                                some,
+                                false));
+    }
+}

@@ -1,0 +1,60 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jpmxcfs.log.model.Author;
+
+/** A recent change, which further steps may continue. */
+final class OpenChange {
+    private static final Pattern TASK = Pattern.compile("[a-z][\\w-]*(?: [^\\s/]+)?");
+
+    /** A setting of an object, by the ids of both in the view. */
+    record Place(long object, long key) {}
+
+    /** Its first entry. */
+    final long id;
+
+    final int origin;
+    final boolean isTakeover;
+
+    /** What it has left at each path that it touched. */
+    final Map<String, PathState> paths = new HashMap<>();
+
+    /** The paths with a version that could not be read; their settings are not listed. */
+    final Set<String> opaquePaths = new HashSet<>();
+
+    /** The secrets that it replaced, to notice that a later step puts them back. Never stored. */
+    final Map<Place, String> secrets = new HashMap<>();
+
+    /** Its last entry so far. */
+    long number;
+
+    long timeMillis;
+
+    /** Its author, with a request only if that is a task. */
+    Author by = Author.UNKNOWN;
+
+    /** Tells the requests of one process apart; 0 without a request. */
+    int requestHash;
+
+    OpenChange(long id, int origin, boolean isTakeover) {
+        this.id = id;
+        this.origin = origin;
+        this.isTakeover = isTakeover;
+    }
+
+    void attributeTo(Author author) {
+        by = author.workingFor(author.apiUser(), taskOf(author));
+        requestHash = author.apiRequest().hashCode();
+    }
+
+    /**
+     * Type and id of the task that an author works for, such as {@code qmdestroy 117}; or empty.
+     */
+    static String taskOf(Author author) {
+        return TASK.matcher(author.apiRequest()).matches() ? author.apiRequest() : "";
+    }
+}

@@ -1,0 +1,174 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.status.ViewProgress;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.DiskSpace;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the view of a running node up to date, in a thread of its own. It gives way to clients:
+ * unless a reader waits, it takes half a processor at most, and a tenth while they write much.
+ */
+public final class ViewKeeper implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ViewKeeper.class);
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long LAG_NANOS_MAX = TimeUnit.MINUTES.toNanos(30);
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+
+    /** One transaction. Shorter ones would write the same pages more often during a build. */
+    static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** New entries during a round from which on clients count as busy. */
+    private static final long BUSY_ENTRIES = 1_000;
+
+    private static final int BUSY_RESTS = 9;
+
+    /** With less free space the view is deleted, so that changes go on. */
+    private static final long FULL_BYTES = 16L << 20;
+
+    /**
+     * The result of a round.
+     *
+     * @param question the newest one that was asked before the round began
+     * @param failure empty if there was none
+     */
+    private record Round(long question, long index, long storedIndex, String failure) {}
+
+    private final DataDirectory data;
+    private final ChronicleJournal journal;
+    private final LongSupplier appliedIndex;
+    private final ViewUpdater updater;
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "view",
+                    RETRY_NANOS,
+                    this::advance,
+                    (reason, cause) ->
+                            LOG.warn("the view of the history is not kept up to date: {}", reason));
+    private final AtomicLong questions = new AtomicLong();
+    private volatile Round newest = new Round(0, 0, 0, "");
+    private volatile long currentNanos = System.nanoTime(); // when it last reached the end
+
+    /** All entries up to {@code appliedIndex} are final. */
+    public ViewKeeper(DataDirectory data, ChronicleJournal journal, LongSupplier appliedIndex) {
+        this.data = data;
+        this.journal = journal;
+        this.appliedIndex = appliedIndex;
+        this.updater = new ViewUpdater(data, data.view());
+    }
+
+    public void start() {
+        task.startAfter(LOOK_NANOS);
+    }
+
+    /** The view with all that is applied now. Any thread. */
+    public HistoryView open(ProgressListener progress) throws IOException {
+        return HistoryView.of(data, this::update, progress);
+    }
+
+    /** Hurries the view on, and says how far it is after some seconds at most. Any thread. */
+    public ViewProgress update() throws UserException {
+        long last = appliedIndex.getAsLong();
+        long question = questions.incrementAndGet();
+        task.wake();
+        Round round = Polling.until(ANSWER_WITHIN, () -> newest, one -> one.question() >= question);
+        if (round.question() < question) {
+            return new ViewProgress(-1, 0, last);
+        }
+        if (!round.failure().isEmpty()) {
+            throw new UserException(round.failure());
+        }
+        return new ViewProgress(round.index(), round.storedIndex(), last);
+    }
+
+    /** Why the view does not follow the journal; empty if it does. Any thread. */
+    public String trouble() {
+        long lagNanos = System.nanoTime() - currentNanos;
+        if (!task.trouble().isEmpty() || lagNanos < LAG_NANOS_MAX) {
+            return task.trouble();
+        }
+        return "it has been behind for %d minutes, now by %d entries; the node is too busy"
+                .formatted(
+                        TimeUnit.NANOSECONDS.toMinutes(lagNanos),
+                        appliedIndex.getAsLong() - newest.index());
+    }
+
+    private long advance() throws IOException {
+        long question = questions.get();
+        boolean isAwaited = question > newest.question();
+        long last = appliedIndex.getAsLong();
+        long startNanos = System.nanoTime();
+        try {
+            requireSpace();
+            try {
+                runRound();
+            } catch (IOException | RuntimeException outdated) {
+                // Retention or a snapshot has taken away what was open, or the file was damaged.
+                LOG.debug("the view is opened again", outdated);
+                runRound();
+            }
+        } catch (IOException | RuntimeException e) {
+            newest = new Round(question, 0, 0, FailureText.of(e));
+            throw e;
+        }
+        newest = new Round(question, updater.position(), updater.storedPosition(), "");
+        long workedNanos = System.nanoTime() - startNanos;
+        boolean isBusy = appliedIndex.getAsLong() - last > BUSY_ENTRIES;
+        long restNanos = workedNanos * (isBusy ? BUSY_RESTS : 1);
+        if (updater.position() < last) {
+            return isAwaited ? 0 : restNanos;
+        }
+        currentNanos = System.nanoTime();
+        return Math.max(LOOK_NANOS, restNanos);
+    }
+
+    private void runRound() throws IOException {
+        long startNanos = System.nanoTime();
+        updater.advance(
+                journal.snapshot(appliedIndex.getAsLong()),
+                journal.id(),
+                () -> task.isStopped() || System.nanoTime() - startNanos > ROUND_NANOS);
+    }
+
+    private void requireSpace() throws IOException {
+        long freeBytes = DiskSpace.freeBytes(data.journal());
+        // Retention keeps the whole reserve free, so the view stops only when others fill the disk.
+        if (freeBytes
+                >= History.reserveBytes(Files.getFileStore(data.journal()).getTotalSpace()) / 2) {
+            return;
+        }
+        updater.close();
+        if (freeBytes < FULL_BYTES) {
+            DerivedDatabase.delete(data.view());
+        }
+        throw new UserException("the disk of %s is nearly full; free some space".formatted(data));
+    }
+
+    @Override
+    public void close() {
+        if (!task.stop()) {
+            return; // the thread still owns the updater
+        }
+        try (updater) {
+            updater.store();
+        } catch (IOException e) {
+            LOG.debug("the position of the view was not stored", e);
+        }
+    }
+}

@@ -1,0 +1,397 @@
+package org.jpmxcfs.fuse.history.view;
+
+import static org.jpmxcfs.fuse.history.view.ClusterStory.VIM;
+import static org.jpmxcfs.fuse.history.view.ClusterStory.vm;
+import static org.jpmxcfs.fuse.history.view.ClusterStory.worker;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.Moment;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the view says of the things that people and Proxmox do. */
+class HistoryViewTest {
+    private static final String DB = vm("node1", 103);
+    private static final String CONFIG =
+            """
+            cipassword: tiger
+            cores: 2
+            memory: 4096
+            name: db
+            net0: virtio=BC:24:11:00:00:01,bridge=vmbr0
+            scsi1: nas:vm-103-disk-1,size=8G
+            smbios1: uuid=00000000-0000-0000-0000-000000000103
+            """;
+
+    @TempDir Path dir;
+
+    private ClusterStory story;
+    private long start; // the last entry of the cluster that each test begins with
+
+    @BeforeEach
+    void makeCluster() throws IOException {
+        story = new ClusterStory(dir);
+        story.save(DB, CONFIG)
+                .save(vm("node2", 104), "name: web\n")
+                .save("storage.cfg", "dir: local\n\tpath /a\n\nnfs: nas\n\tnodes node2,node1\n")
+                .save("firewall/103.fw", "[RULES]\n\nIN SSH(ACCEPT)\n")
+                .save(
+                        "user.cfg",
+                        "user:ann@pve:1:0:\npool:prod::103,104::\nacl:1:/vms/103:ann@pve:A:\n")
+                .save("priv/shadow.cfg", "ann:x\n")
+                .save("jobs.cfg", "vzdump: nightly\n\tvmid 103,104\n")
+                .save("ha/resources.cfg", "vm: 103\n\tstate started\n");
+        start = story.lastIndex();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        story.close();
+    }
+
+    @Test
+    void shouldNameTheSettingsThatChanged() throws IOException {
+        story.later(worker("ops@pve", "update VM 103: -memory 512"))
+                .save(DB, CONFIG + "\n[PENDING]\nmemory: 512\n")
+                .save(DB, CONFIG.replace("4096", "512"));
+        story.by(worker("ops@pve", "update VM 103: -net0")).edit(DB, "vmbr0", "vmbr1,tag=7");
+        story.later(VIM).edit(DB, "scsi1: nas:vm-103-disk-1,size=8G", "unused0: nas:vm-103-disk-1");
+        story.later(VIM).edit(DB, "103\n", "103\n\n[PENDING]\ncores: 4\n");
+        story.later(VIM).edit("storage.cfg", "node2,node1", "node3,node1,node2");
+        story.later(VIM).edit("storage.cfg", "node3,node1,node2", "node1,node2,node3");
+        story.later(VIM).edit("firewall/103.fw", "IN SSH", "|IN SSH");
+        story.later(VIM).edit("user.cfg", ":A:", ":B:");
+        story.later(VIM).write("ceph.conf", "[global]\n");
+
+        assertEquals(
+                """
+                ops@pve | vm 103 db: memory 4096 -> 512
+                ops@pve | vm 103 db: net0 bridge vmbr0 -> vmbr1 +tag=7
+                vim | vm 103 db: scsi1 detached
+                vim | vm 103 db: cores set to 4 (pending)
+                vim | storage nas: nodes +node3
+                vim | guest-firewall 103 db: rule disabled: IN SSH(ACCEPT)
+                vim | permission /vms/103 ann@pve: A revoked, B granted
+                vim | file ceph.conf: created
+                """,
+                told());
+    }
+
+    @Test
+    void shouldMakeOneChangeOfEachTask() throws IOException {
+        String clone = vm("node1", 110);
+        story.later(worker("", "")).save(clone, "lock: clone\n");
+        story.after(30_000).by(story.task("ann@pve", "qmclone 103")).save(clone, "name: copy\n");
+        story.later(story.task("ann@pve", "qmsnapshot 110"))
+                .save(clone, "lock: snapshot\nname: copy\n\n[s1]\nname: copy\nsnapstate: prepare\n")
+                .by(worker("ben@pve", "update VM 104: -cores 8"))
+                .save(vm("node2", 104), "cores: 8\nname: web\n");
+        Author snapshot = new Author(0, -1, 10_001, "task UPID:node1", "ann@pve", "qmsnapshot 110");
+        story.later(snapshot).save(clone, "name: copy\nparent: s1\n\n[s1]\nname: copy\n");
+        story.by(story.task("ann@pve", "qmsnapshot 110"))
+                .edit(clone, "parent: s1\n", "parent: s2\n\n[s2]\nname: copy\n");
+        story.later(story.task("ann@pve", "qmrollback 110"))
+                .edit(clone, "parent: s2", "lock: rollback\nparent: s2")
+                .after(9_000)
+                .edit(clone, "lock: rollback\nparent: s2", "parent: s1");
+        story.later(story.task("ann@pve", "qmigrate 110"))
+                .edit(clone, "parent:", "lock: migrate\nparent:")
+                .after(600_000)
+                .move(clone, vm("node2", 110));
+        story.later(new Author(0, 0, 77, "qm")).edit(vm("node2", 110), "lock: migrate\n", "");
+
+        assertEquals(
+                """
+                ann@pve | vm 110 copy: cloned from 103 on node1
+                ben@pve | vm 104 web: cores set to 8
+                ann@pve | vm 110 copy: snapshot s1 taken
+                ann@pve | vm 110 copy: snapshot s2 taken
+                ann@pve | vm 110 copy: rolled back to snapshot s1
+                ann@pve | vm 110 copy: migrated node1 -> node2
+                """,
+                told());
+    }
+
+    @Test
+    void shouldHaveAllFilesOfADestructionInOneChange() throws IOException {
+        long first = destroyDb();
+
+        assertEquals(
+                "ann@pve | vm 103 db: destroyed, with pool, permission, firewall, backup job, HA\n",
+                told());
+        try (HistoryView view = story.view()) {
+            Change change = view.change(story.lastIndex()).orElseThrow();
+            assertEquals(Optional.of(change), view.change(first));
+            assertEquals(
+                    List.of("user.cfg", "firewall/103.fw", "jobs.cfg", "ha/resources.cfg", DB),
+                    change.files().stream().map(ChangedFile::path).toList());
+            ChangedFile config = change.files().get(4);
+            assertEquals(first - 1, config.indexBefore());
+            assertEquals(story.lastIndex(), config.indexAfter());
+            assertEquals(Optional.empty(), config.pathAfter());
+            assertTrue(blame(view, "db").contains("memory=4096 vim"));
+        }
+    }
+
+    private long destroyDb() throws IOException {
+        story.later(story.task("ann@pve", "qmdestroy 103")).save(DB, "lock: destroyed\n");
+        long first = story.lastIndex();
+        story.after(5_000)
+                .save("user.cfg", "user:ann@pve:1:0:\npool:prod::104::\n")
+                .delete("firewall/103.fw")
+                .edit("jobs.cfg", "103,", "")
+                .save("ha/resources.cfg", "")
+                .delete(DB);
+        return first;
+    }
+
+    @Test
+    void shouldTellARemovedUserWithWhatWentAlong() throws IOException {
+        story.later(new Author(0, 0, 77, "pveum"))
+                .save("priv/shadow.cfg", "")
+                .save("user.cfg", "pool:prod::103,104::\n");
+
+        assertEquals("pveum | user ann@pve: removed, with secret, permission\n", told());
+    }
+
+    @Test
+    void shouldKeepApartWhatWorkersDoForUnknownUsers() throws IOException {
+        story.later(worker("", "")).edit("storage.cfg", "/a", "/b").edit("storage.cfg", "/b", "/c");
+
+        assertEquals(2, told().lines().count());
+    }
+
+    @Test
+    void shouldShowLocksOnlyIfAskedTo() throws IOException {
+        story.later(VIM).edit(DB, "memory", "lock: backup\nmemory");
+        story.later(VIM).edit(DB, "lock: backup\n", "");
+
+        assertEquals("", told());
+        assertEquals(
+                "vim | vm 103 db: lock set to backup\nvim | vm 103 db: lock removed (was backup)\n",
+                told(new ChangeQuery(Subject.EVERYTHING, sinceStart(), none(), none(), true)));
+    }
+
+    @Test
+    void shouldBlameAnEditorOnlyForWhatItChanged() throws IOException {
+        story.later(new Author(0, 0, 5, "bash")).write(DB, CONFIG.replace("cores: 2", "cores: 3"));
+        story.later(new Author(0, 0, 6, "nano")).rewrite(DB, CONFIG.replace("4096", "1"));
+
+        assertEquals(
+                "bash | vm 103 db: cores 2 -> 3\nnano | vm 103 db: cores 3 -> 2, memory 4096 -> 1\n",
+                told());
+        try (HistoryView view = story.view()) {
+            assertEquals(1, view.guests().withId(103).size());
+            assertEquals(
+                    List.of(
+                            "cipassword=********** vim",
+                            "cores=2 nano",
+                            "memory=1 nano",
+                            "name=db vim"),
+                    blame(view, "103").subList(0, 4));
+        }
+    }
+
+    @Test
+    void shouldBlameEachRuleOfAFirewall() throws IOException {
+        story.later(worker("ann@pve", "")).edit("firewall/103.fw", "IN SSH", "IN DROP\nIN SSH");
+        story.later(new Author(0, 0, 5, "bash"))
+                .write("firewall/103.fw", "[RULES]\nIN DROP\nOUT DROP\nIN SSH(ACCEPT)\n");
+
+        try (HistoryView view = story.view()) {
+            List<String> all = blame(view, "db");
+            assertEquals(
+                    List.of(
+                            "rules=IN DROP ann@pve",
+                            "rules=OUT DROP bash",
+                            "rules=IN SSH(ACCEPT) vim"),
+                    all.subList(all.size() - 3, all.size()));
+        }
+    }
+
+    @Test
+    void shouldTakeTheNextGuestWithAnIdForAnotherOneAlsoAtOnce() throws IOException {
+        story.later(VIM).edit(DB, "name: db", "name: old").delete(DB).save(DB, "name: new\n");
+
+        assertEquals(
+                """
+                vim | vm 103 old: name db -> old
+                vim | vm 103 old: destroyed
+                vim | vm 103 new: created on node1
+                """,
+                told());
+        try (HistoryView view = story.view()) {
+            GuestLife now = view.guests().find("103", OptionalLong.empty()).orElseThrow();
+            GuestLife former = view.guests().find("db", OptionalLong.empty()).orElseThrow();
+            assertNotEquals(now.life(), former.life());
+            assertTrue(former.isDestroyed());
+            assertEquals(Optional.of(former), view.guests().find("103", OptionalLong.of(start)));
+            assertEquals(
+                    "vim | vm 103 new: created on node1\n",
+                    told(ChangeQuery.of(new Subject.OfGuest(now), ChangeFilter.ALL)));
+        }
+    }
+
+    @Test
+    void shouldFindAGuestOnWhicheverNodeItIs() throws IOException {
+        story.later(VIM).move(DB, vm("node3", 103));
+
+        try (HistoryView view = story.view()) {
+            for (String word : List.of("103", "vm:103", "db", "103.conf", "qemu-server/103.conf")) {
+                Subject subject =
+                        view.guests().subject(word, "nodes/x/" + word, OptionalLong.empty());
+                assertEquals(vm("node3", 103), subject.path(), word);
+            }
+            GuestLife db = view.guests().withId(103).get(0);
+            assertEquals(DB, view.guests().pathAt(db, start).orElseThrow().toString());
+        }
+    }
+
+    @Test
+    void shouldRefuseANameThatTwoGuestsHave() throws IOException {
+        story.later(VIM).edit(vm("node2", 104), "web", "db");
+
+        try (HistoryView view = story.view()) {
+            UserException refusal =
+                    assertThrows(
+                            UserException.class,
+                            () -> view.guests().find("db", OptionalLong.empty()));
+            assertEquals(
+                    "db is the name of several guests: vm 103, vm 104; give the id of one",
+                    refusal.getMessage());
+        }
+    }
+
+    @Test
+    void shouldTellWhatATakeoverChanged() throws IOException {
+        story.later(VIM)
+                .cutOff()
+                .move(vm("node2", 104), vm("node1", 104))
+                .save(DB, "name: other\nsmbios1: uuid=11111111-0000-0000-0000-000000000103\n")
+                .takeOver();
+        story.later(VIM).cutOff().save("ha/manager_status", "{}").takeOver();
+
+        assertEquals(
+                List.of(
+                        "vm 103 other: destroyed",
+                        "vm 103 other: created on node1",
+                        "vm 104 web: migrated node2 -> node1"),
+                told().lines().skip(1).map(line -> line.substring(" | ".length())).toList());
+        try (HistoryView view = story.view()) {
+            assertEquals(2, view.guests().withId(103).size());
+            assertEquals(1, view.guests().withId(104).size());
+        }
+    }
+
+    @Test
+    void shouldFindWhereAValueCameAndWent() throws IOException {
+        story.later(VIM).edit(DB, "4096", "1");
+        story.later(VIM).edit(DB, "scsi1: nas:vm-103-disk-1,size=8G\n", "");
+
+        assertEquals(
+                """
+                vim | vm 103 db: created: scsi1 set to nas:vm-103-disk-1,size=8G
+                vim | vm 103 db: scsi1 removed (was nas:vm-103-disk-1,size=8G)
+                """,
+                told(
+                        new ChangeQuery(
+                                Subject.EVERYTHING,
+                                ChangeFilter.ALL,
+                                none(),
+                                Optional.of("103-DISK-1"),
+                                false)));
+        assertEquals(
+                "vim | vm 103 db: memory 4096 -> 1\n",
+                told(
+                        new ChangeQuery(
+                                Subject.EVERYTHING,
+                                sinceStart(),
+                                Optional.of("mem*"),
+                                none(),
+                                false)));
+    }
+
+    @Test
+    void shouldHoldNoSecretButThatOneChanged() throws IOException {
+        story.later(worker("ann@pve", "update VM 103: -cipassword lion")).edit(DB, "tiger", "lion");
+        story.later(VIM).edit(DB, "cipassword", "#cipassword");
+
+        assertEquals(
+                "ann@pve | vm 103 db: cipassword changed\nvim | vm 103 db: cipassword removed, description set\n",
+                told());
+        String stored = Names.ofBytes(Files.readAllBytes(story.data.view()));
+        assertTrue(stored.contains("vm-103-disk-1"));
+        assertFalse(
+                stored.contains("tiger") || stored.contains("lion") || stored.contains("ann:x"));
+    }
+
+    @Test
+    void shouldNameNobodyForWhatCameWithAnUnreadableVersion() throws IOException {
+        story.later(new Author(0, 0, 5, "bash"))
+                .write("storage.cfg", "dir: local\n\tpath /b\n\ndir: local\n");
+        story.later(new Author(0, 0, 6, "nano")).write("storage.cfg", "dir: local\n\tpath /b\n");
+
+        assertEquals(
+                "bash | file storage.cfg: changed\nnano | file storage.cfg: changed\n", told());
+        try (HistoryView view = story.view()) {
+            assertEquals(List.of("path=/b -", "type=dir -"), blame(view, "storage.cfg"));
+        }
+    }
+
+    private static Optional<String> none() {
+        return Optional.empty();
+    }
+
+    private ChangeFilter sinceStart() {
+        return new ChangeFilter(
+                Optional.of(Moment.after(start)), Optional.empty(), none(), path -> true);
+    }
+
+    private String told() throws IOException {
+        return told(ChangeQuery.of(Subject.EVERYTHING, sinceStart()));
+    }
+
+    private String told(ChangeQuery query) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (HistoryView view = story.view()) {
+            for (Change change : view.newest(query, Integer.MAX_VALUE)) {
+                query.words(change)
+                        .forEach(line -> lines.add(who(change.head()) + " | " + line + "\n"));
+            }
+        }
+        return String.join("", lines);
+    }
+
+    private static String who(ChangeHead head) {
+        return head.by().apiUser().isEmpty() ? head.by().program() : head.by().apiUser();
+    }
+
+    private static List<String> blame(HistoryView view, String word) throws IOException {
+        return view.blame(view.guests().subject(word, word, OptionalLong.empty())).stream()
+                .map(
+                        one ->
+                                one.setting()
+                                        + "="
+                                        + one.value()
+                                        + " "
+                                        + one.setBy().map(HistoryViewTest::who).orElse("-"))
+                .toList();
+    }
+}

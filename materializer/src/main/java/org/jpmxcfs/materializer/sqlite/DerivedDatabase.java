@@ -1,0 +1,223 @@
+package org.jpmxcfs.materializer.sqlite;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.log.FileIdentity;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteConnectionConfig;
+
+/**
+ * A connection to a database that is derived from the journal, and so may be deleted at any time.
+ * Its owner supplies tables and statements. One thread.
+ */
+public final class DerivedDatabase implements AutoCloseable {
+    /** Pages of the write-ahead log after which it is copied into the database. */
+    private static final int CHECKPOINT_PAGES = 1_000;
+
+    private static final int WRITER_CACHE_KIB = 64 << 10;
+
+    private final Path file;
+    private final FileIdentity identity;
+    private final Connection connection;
+    private final Map<String, PreparedStatement> statements = new HashMap<>();
+
+    /** The present row of a result. Columns count from 1. */
+    public final class Row {
+        private final ResultSet result;
+
+        private Row(ResultSet result) {
+            this.result = result;
+        }
+
+        /** A number; 0 for NULL. */
+        public long number(int column) throws StoreException {
+            return call(() -> result.getLong(column));
+        }
+
+        public boolean flag(int column) throws StoreException {
+            return number(column) != 0;
+        }
+
+        /** A text; null for NULL. */
+        public String text(int column) throws StoreException {
+            return call(() -> result.getString(column));
+        }
+    }
+
+    /** Makes a value of a row. It may run other statements, but not the same one. */
+    @FunctionalInterface
+    public interface RowReader<T> {
+        T read(Row row) throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface Call<T> {
+        T run() throws SQLException;
+    }
+
+    private DerivedDatabase(Path file, FileIdentity identity, Connection connection) {
+        this.file = file;
+        this.identity = identity;
+        this.connection = connection;
+        // Otherwise the driver runs statements of its own after each of ours.
+        SQLiteConnectionConfig driver = ((SQLiteConnection) connection).getConnectionConfig();
+        driver.setAutoCommit(false);
+        driver.setGetGeneratedKeys(false);
+    }
+
+    /** Opens a database for writing, and creates it if it is missing. */
+    public static DerivedDatabase toWrite(Path file) throws StoreException {
+        if (Files.notExists(file)) {
+            DatabaseFiles.createPrivate(file);
+        }
+        return open(
+                file,
+                () -> SqliteConnections.writer(file),
+                "PRAGMA wal_autocheckpoint=" + CHECKPOINT_PAGES,
+                "PRAGMA cache_size=-" + WRITER_CACHE_KIB,
+                "PRAGMA temp_store=MEMORY");
+    }
+
+    /** Opens a database that a writer has open. All statements see it as the first one does. */
+    public static DerivedDatabase toRead(Path file) throws StoreException {
+        return open(
+                file, () -> SqliteConnections.reader(file), "PRAGMA temp_store=MEMORY", "BEGIN");
+    }
+
+    private static DerivedDatabase open(Path file, Call<Connection> opening, String... first)
+            throws StoreException {
+        DerivedDatabase database;
+        try {
+            database = new DerivedDatabase(file, FileIdentity.of(file), opening.run());
+        } catch (SQLException e) {
+            throw StoreException.of(file, e);
+        }
+        try {
+            for (String sql : first) {
+                database.runOnce(sql);
+            }
+            return database;
+        } catch (StoreException e) {
+            database.close();
+            throw e;
+        }
+    }
+
+    /** Deletes a database. Those who have it open read on, and see that it is not in place. */
+    public static void delete(Path file) throws StoreException {
+        DatabaseFiles.delete(file);
+    }
+
+    /** Whether the file was neither deleted nor replaced since it was opened. */
+    public boolean isInPlace() {
+        return identity.isInPlace();
+    }
+
+    /** Begins a transaction that writes. Closing the database takes it back. */
+    public void begin() throws StoreException {
+        call(
+                () -> {
+                    WalSpaceCheck.requireForCommit(file, 0);
+                    SqliteConnections.begin(connection);
+                    return null;
+                });
+    }
+
+    public void commit() throws StoreException {
+        run("COMMIT");
+    }
+
+    /** Runs a statement without a result, which is kept prepared. */
+    public void run(String sql, Object... values) throws StoreException {
+        call(() -> prepared(sql, values).executeUpdate());
+    }
+
+    /** Runs a statement that is not needed again, and ignores its result. */
+    public void runOnce(String sql) throws StoreException {
+        call(
+                () -> {
+                    SqliteConnections.execute(connection, sql);
+                    return null;
+                });
+    }
+
+    /** Passes the rows of a query to a visitor, until that returns false. */
+    public void visit(String sql, RowReader<Boolean> visitor, Object... values) throws IOException {
+        try (ResultSet result = prepared(sql, values).executeQuery()) {
+            Row row = new Row(result);
+            boolean isWanted = true;
+            while (isWanted && result.next()) {
+                isWanted = visitor.read(row);
+            }
+        } catch (SQLException e) {
+            throw StoreException.of(file, e);
+        }
+    }
+
+    public <T> List<T> list(String sql, RowReader<T> reader, Object... values) throws IOException {
+        List<T> rows = new ArrayList<>();
+        visit(sql, row -> rows.add(reader.read(row)), values);
+        return rows;
+    }
+
+    public <T> Optional<T> first(String sql, RowReader<T> reader, Object... values)
+            throws IOException {
+        List<T> rows = new ArrayList<>(1);
+        visit(
+                sql,
+                row -> {
+                    rows.add(reader.read(row));
+                    return false;
+                },
+                values);
+        return rows.isEmpty() ? Optional.empty() : Optional.of(rows.get(0));
+    }
+
+    /** The first column of the first row; 0 if there is none. */
+    public long number(String sql, Object... values) throws IOException {
+        return first(sql, row -> row.number(1), values).orElse(0L);
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    private PreparedStatement prepared(String sql, Object... values) throws SQLException {
+        PreparedStatement statement = statements.get(sql);
+        if (statement == null) {
+            statement = connection.prepareStatement(sql);
+            statements.put(sql, statement);
+        }
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
+        }
+        return statement;
+    }
+
+    private <T> T call(Call<T> call) throws StoreException {
+        try {
+            return call.run();
+        } catch (SQLException e) {
+            throw StoreException.of(file, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            // What was not committed is derived again.
+        }
+    }
+}
