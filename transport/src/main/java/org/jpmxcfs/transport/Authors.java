@@ -2,6 +2,7 @@ package org.jpmxcfs.transport;
 
 import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Mutation;
 
 /**
  * Identifies the users behind the requests of this machine's processes. Proxmox's daemons work for
@@ -27,6 +28,14 @@ public interface Authors {
 
     /** A process has announced in the cluster log what it does for a user. */
     default void announced(int pid, String user, String text) {}
+
+    /**
+     * A worker of Proxmox's API has made a change, and does not have the answer yet.
+     *
+     * @param path of the file; for a rename, the former one
+     * @param afterIndex an entry before that of the change
+     */
+    default void workerChanged(Author by, Mutation mutation, String path, long afterIndex) {}
 
     default void locked(int pid, String path) {}
 

@@ -33,11 +33,26 @@ public final class AuthorText {
     /**
      * The user behind a change: that of the login, else that of Proxmox's API, else that of the
      * program. A user of this machine is a name, or a number if this machine does not know it.
+     * Proxmox's services run as root, who has not made their changes: they are "HA" and "API".
      */
     public String user(Author by) {
-        return by.loginUid() == Author.NO_LOGIN && !by.apiUser().isEmpty()
-                ? Printable.name(by.apiUser())
-                : localUser(by);
+        if (by.isHa()) {
+            return "HA";
+        }
+        if (isForApi(by)) {
+            return by.apiUser().isEmpty() ? "API" : Printable.name(by.apiUser());
+        }
+        return localUser(by);
+    }
+
+    /** Whether {@link #user} says all: the program is only one of Proxmox's that serves others. */
+    public static boolean isOfProxmox(Author by) {
+        return by.isHa() || isForApi(by) || !by.apiUser().isEmpty();
+    }
+
+    private static boolean isForApi(Author by) {
+        boolean isTask = !by.apiUser().isEmpty() || by.isTask();
+        return by.isApiWorker() || (isTask && by.loginUid() == Author.NO_LOGIN);
     }
 
     private String localUser(Author by) {
@@ -50,13 +65,17 @@ public final class AuthorText {
      * the name of the program.
      */
     public boolean isOf(Author by, String name) {
-        return by.isKnown()
-                && (name.equals(localUser(by))
-                        || name.equals(Integer.toUnsignedString(by.person()))
-                        || name.equals(Names.toText(by.apiUser()))
-                        || Names.toText(by.apiUser()).startsWith(name + '!')
-                        || Names.toText(by.apiUser()).startsWith(name + '@')
-                        || name.equals(Names.toText(by.program())));
+        if (!by.isKnown()) {
+            return false;
+        }
+        String apiUser = by.isHa() ? "" : Names.toText(by.apiUser());
+        boolean isLocal = !by.isHa() && !isForApi(by);
+        return name.equals(user(by))
+                || (isLocal && name.equals(Integer.toUnsignedString(by.person())))
+                || name.equals(apiUser)
+                || apiUser.startsWith(name + '!')
+                || apiUser.startsWith(name + '@')
+                || name.equals(Names.toText(by.program()));
     }
 
     /**

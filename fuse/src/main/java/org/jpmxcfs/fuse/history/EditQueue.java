@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jpmxcfs.materializer.history.AtomicWrites;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.PathChange;
 
 /**
@@ -16,6 +18,9 @@ import org.jpmxcfs.materializer.history.PathChange;
 public final class EditQueue {
     private static final long PAUSE_NANOS =
             TimeUnit.MILLISECONDS.toNanos(EditGrouping.PAUSE_MILLIS_MAX);
+
+    /** The user of a worker of Proxmox's API follows after about two seconds, or never. */
+    private static final long USER_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
     private static final int COMPLETE_MAX = 1_000;
 
@@ -28,7 +33,10 @@ public final class EditQueue {
     private final EditGrouping grouping = new EditGrouping(this::pass);
     private final Deque<Look> looks = new ArrayDeque<>(); // those less than a pause ago
     private final List<PathChange> kept = new ArrayList<>();
+    private final List<Held> held = new ArrayList<>(); // from the first that waits for its user
     private long lastIndex;
+
+    private record Held(long nanos, PathChange step) {}
 
     /** How far the steps had come when the reader asked. */
     private record Look(long nanos, long lastIndex) {}
@@ -47,10 +55,36 @@ public final class EditQueue {
     public void add(PathChange step) {
         if (isBySteps) {
             complete.add(step); // a temporary file may become a wanted one
-        } else if (isWanted.test(step)) {
-            grouping.add(step);
-            lastIndex = step.index();
+        } else {
+            held.add(new Held(System.nanoTime(), step));
+            release(USER_NANOS_MAX);
         }
+    }
+
+    /** Gives the steps that wait for their user that of a later entry. */
+    public void name(LateAuthor late) {
+        held.replaceAll(one -> new Held(one.nanos(), late.applyTo(one.step())));
+    }
+
+    /** Groups the steps up to the first one that has not waited so long for its user. */
+    private void release(long nanosMax) {
+        int count = 0;
+        for (Held next : held) {
+            PathChange step = next.step();
+            boolean isWaiting =
+                    step.by().awaitsUser()
+                            && !BackgroundPaths.isAny(step.path())
+                            && System.nanoTime() - next.nanos() < nanosMax;
+            if (isWaiting && held.size() - count < COMPLETE_MAX) {
+                break;
+            }
+            count++;
+            if (isWanted.test(step)) {
+                grouping.add(step);
+                lastIndex = step.index();
+            }
+        }
+        held.subList(0, count).clear();
     }
 
     /** Whether changes must be taken before more are added. */
@@ -60,7 +94,7 @@ public final class EditQueue {
 
     /** Whether there is nothing to take, now or after a pause. */
     public boolean isEmpty() {
-        return complete.isEmpty() && grouping.isEmpty();
+        return complete.isEmpty() && held.isEmpty() && grouping.isEmpty();
     }
 
     /** Removes the changes that can be shown now, and returns them, oldest first. */
@@ -68,6 +102,7 @@ public final class EditQueue {
         if (isBySteps) {
             return takeSteps();
         }
+        release(USER_NANOS_MAX);
         long now = System.nanoTime();
         if (looks.isEmpty() || looks.getLast().lastIndex() != lastIndex) {
             looks.add(new Look(now, lastIndex));
@@ -90,6 +125,7 @@ public final class EditQueue {
 
     /** Removes and returns all changes, also those that may continue. */
     public List<PathChange> takeAll() {
+        release(0);
         grouping.finish();
         return taken();
     }

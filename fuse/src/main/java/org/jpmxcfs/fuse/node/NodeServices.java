@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.author.Processes;
+import org.jpmxcfs.fuse.mount.author.RequestUsers;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.fuse.mount.virtual.ClusterLogFile;
@@ -194,6 +196,16 @@ final class NodeServices extends NodePart {
                                                 engine.entries(),
                                                 engine.outbox(),
                                                 processes)));
+        RequestUsers users =
+                started(
+                        new RequestUsers(
+                                RequestUsers.ACCESS_LOG,
+                                Names.ofText(config.nodeName()),
+                                storage::tree,
+                                InstantSource.system(),
+                                (line, by) -> engine.outbox().offer(line, by, 0)));
+        users.start();
+        processes.passWorkersTo(users);
         TreeOperations operations =
                 new TreeOperations(
                         storage::tree,

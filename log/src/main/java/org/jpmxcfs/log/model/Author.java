@@ -44,6 +44,26 @@ public record Author(
         return !equals(UNKNOWN);
     }
 
+    /** Whether it is a worker of Proxmox's API, which runs as root and serves all users in turn. */
+    public boolean isApiWorker() {
+        return program.startsWith("pvedaemon");
+    }
+
+    /** Whether it is a worker of Proxmox's API whose user is not known, at least not yet. */
+    public boolean awaitsUser() {
+        return isApiWorker() && apiUser.isEmpty();
+    }
+
+    /** Whether its process is a task of Proxmox. The kernel keeps only the start of its title. */
+    public boolean isTask() {
+        return program.startsWith("task UPID:");
+    }
+
+    /** Whether it is a service of Proxmox's HA, or a task of one, which Proxmox logs as root's. */
+    public boolean isHa() {
+        return program.startsWith("pve-ha-");
+    }
+
     /** The user of this machine to show: that of the login, otherwise that of the program. */
     public int person() {
         return loginUid == NO_LOGIN ? uid : loginUid;

@@ -398,9 +398,15 @@ final class IndexPart {
         private final Set<String> directories = new HashSet<>(); // paths that were directories
         private long oldestMillis = Long.MAX_VALUE;
         private long newestMillis = Long.MIN_VALUE;
+        private int revision;
 
         Builder(long firstIndex) {
             this.firstIndex = firstIndex;
+        }
+
+        /** Grows whenever a change is added or gets its user. */
+        int revision() {
+            return revision;
         }
 
         int changeCount() {
@@ -411,15 +417,30 @@ final class IndexPart {
         void apply(Entry entry, RecordPosition place, Replayer replayer) throws IOException {
             oldestMillis = Math.min(oldestMillis, entry.timeMillis());
             newestMillis = Math.max(newestMillis, entry.timeMillis());
+            LateAuthor.of(entry).ifPresent(this::name);
             PathChange change = replayer.change(entry);
             if (change == null) {
                 return;
             }
             changes.add(new LocatedChange(change, place, isWhole(change, entry.mutation())));
+            revision++;
             if (replayer.isDirectoryChanged()) {
                 directories.add(change.path());
                 directories.add(change.place());
             }
+        }
+
+        /** Changes that are in an earlier part stay without their user. */
+        private void name(LateAuthor late) {
+            for (int i = changes.size() - 1;
+                    i >= 0 && changes.get(i).change().index() >= late.firstIndex();
+                    i--) {
+                LocatedChange old = changes.get(i);
+                changes.set(
+                        i,
+                        new LocatedChange(late.applyTo(old.change()), old.place(), old.isWhole()));
+            }
+            revision++;
         }
 
         /** Whether the entry alone determines the whole content after the change. */

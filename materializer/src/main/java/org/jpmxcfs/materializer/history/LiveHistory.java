@@ -36,7 +36,7 @@ public final class LiveHistory implements AutoCloseable {
     private final long openedAt; // the last entry at that moment
     private IndexPart.Builder newest; // the last part, to which changes are added
     private IndexPart newestPart; // as it is in the index; null if it is not there yet
-    private int indexedCount; // its changes
+    private int indexedRevision; // of that part
 
     private LiveHistory(Timeline timeline, Replayer replayer, long last) {
         this.index = timeline.historyIndex().with(timeline);
@@ -84,15 +84,15 @@ public final class LiveHistory implements AutoCloseable {
     private void beginPart() {
         newest = new IndexPart.Builder(replayer.tree().appliedIndex() + 1);
         newestPart = null;
-        indexedCount = 0;
+        indexedRevision = 0;
     }
 
     private void index() {
-        if (newest.changeCount() > indexedCount) {
+        if (newest.revision() > indexedRevision) {
             IndexPart part = newest.whole(replayer.tree().appliedIndex());
             index.add(part, newestPart);
             newestPart = part;
-            indexedCount = newest.changeCount();
+            indexedRevision = newest.revision();
         }
     }
 

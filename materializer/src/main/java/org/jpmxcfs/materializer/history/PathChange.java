@@ -110,6 +110,22 @@ public record PathChange(
                 : as(firstIndex, Kind.CREATE, target, null, false, ABSENT, sizeAfter);
     }
 
+    PathChange madeBy(Author author) {
+        return new PathChange(
+                index,
+                firstIndex,
+                origin,
+                timeMillis,
+                author,
+                kind,
+                path,
+                target,
+                replaces,
+                sizeBefore,
+                sizeAfter,
+                takeover);
+    }
+
     PathChange from(long first) {
         return as(first, kind, path, target, replaces, sizeBefore, sizeAfter);
     }

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -147,6 +148,8 @@ public final class WatchCommand extends PrintingCommand {
                 PathChange change = entry == null ? null : replayer.change(entry);
                 if (change != null) {
                     news.add(change);
+                } else if (entry != null) {
+                    LateAuthor.of(entry).ifPresent(news::name);
                 }
                 if (entry == null) {
                     nodes = NodeNames.of(replayer.tree());

@@ -118,7 +118,10 @@ public final class ChangeOutput {
 
     /** The user, with the program if it is on this machine. */
     private String by(Author by) {
-        String text = by.apiUser().isEmpty() ? authors.of(by) : authors.user(by);
+        if (AuthorText.isOfProxmox(by)) {
+            return authors.user(by); // tokens differ at their ends
+        }
+        String text = authors.of(by);
         return text.length() <= AUTHOR_CHARS_MAX
                 ? text
                 : text.substring(0, AUTHOR_CHARS_MAX - 1) + "~";

@@ -30,6 +30,7 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -163,6 +164,7 @@ public final class ChangeReporter implements AutoCloseable {
                         task.rest(LOOK_NANOS);
                         return;
                     }
+                    LateAuthor.of(entry).ifPresent(queue::name);
                     PathChange change = replayer.change(entry);
                     if (change != null) {
                         queue.add(change);

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.Authors;
 
@@ -42,6 +43,7 @@ public final class Processes implements Authors, AutoCloseable {
     private static final int START_FIELD = 19;
 
     private final ConcurrentMap<Integer, KnownProcess> known = new ConcurrentHashMap<>();
+    private volatile RequestUsers requestUsers; // null while nothing looks for them
 
     /** This process, as the author of its own changes. */
     public static Author self() {
@@ -114,6 +116,19 @@ public final class Processes implements Authors, AutoCloseable {
                                 author.apiRequest());
         ServedRequest request = process.request;
         return request == null ? asUser : request.authorOf(asUser, path);
+    }
+
+    /** Sets what looks for the users of the changes by workers of Proxmox's API. */
+    public void passWorkersTo(RequestUsers users) {
+        requestUsers = users;
+    }
+
+    @Override
+    public void workerChanged(Author by, Mutation mutation, String path, long afterIndex) {
+        RequestUsers users = requestUsers;
+        if (users != null) {
+            users.changed(by, mutation, path, afterIndex, users.mark());
+        }
     }
 
     @Override
@@ -235,7 +250,8 @@ public final class Processes implements Authors, AutoCloseable {
                         WorkerTask.of(
                                 end < 0 ? title : title.substring(0, end),
                                 pid,
-                                Long.parseLong(fields[START_FIELD]));
+                                Long.parseLong(fields[START_FIELD]),
+                                Integer.parseInt(fields[PARENT_FIELD]));
                 if (task.isPresent()) {
                     return task;
                 } // otherwise a copy of the task, which has its title
@@ -289,7 +305,13 @@ public final class Processes implements Authors, AutoCloseable {
             boolean canBeTask =
                     loginUid == Author.NO_LOGIN || author.program().startsWith(WorkerTask.TITLE);
             Optional<WorkerTask> task = canBeTask ? task(pid) : Optional.empty();
-            return task.map(found -> author.workingFor(found.user, found.request)).orElse(author);
+            if (task.isEmpty()) {
+                return author;
+            }
+            Author starter =
+                    new Author(uid, loginUid, pid, Names.ofText(nameOf(task.get().parent)));
+            return (starter.isHa() ? starter : author)
+                    .workingFor(task.get().user, task.get().request);
         }
 
         /** Whether its id still belongs to this process, and it runs the same program. */
@@ -323,8 +345,9 @@ public final class Processes implements Authors, AutoCloseable {
      *
      * @param user user or token of the API, such as {@code alice@pve}
      * @param request type and id of the task, such as {@code qmstart 100}
+     * @param parent the process that has started it
      */
-    private record WorkerTask(String user, String request) {
+    private record WorkerTask(String user, String request, int parent) {
         /** The beginning of the title, as much as the kernel keeps of it as the program's name. */
         static final String TITLE = "task UPID:";
 
@@ -340,7 +363,7 @@ public final class Processes implements Authors, AutoCloseable {
          * @param pid the process
          * @param startTicks when it started, as the kernel counts
          */
-        static Optional<WorkerTask> of(String title, int pid, long startTicks) {
+        static Optional<WorkerTask> of(String title, int pid, long startTicks, int parent) {
             Matcher matcher = FORM.matcher(title.strip());
             return matcher.matches()
                             && Integer.parseUnsignedInt(matcher.group(1), 16) == pid
@@ -349,7 +372,8 @@ public final class Processes implements Authors, AutoCloseable {
                     ? Optional.of(
                             new WorkerTask(
                                     matcher.group(5),
-                                    (matcher.group(3) + ' ' + matcher.group(4)).strip()))
+                                    (matcher.group(3) + ' ' + matcher.group(4)).strip(),
+                                    parent))
                     : Optional.empty();
         }
     }

@@ -420,7 +420,12 @@ public class TreeOperations {
         if (sequencer.isWaiting() || isEvicted(trees.get(), at)) {
             beforeWait.run();
         }
+        String ofWorker = author.isApiWorker() ? trees.get().pathOf(at) : null;
+        long afterIndex = trees.get().appliedIndex();
         Outcome outcome = sequencer.submit(mutation, author);
+        if (ofWorker != null && outcome.isDone()) {
+            authors.workerChanged(author, mutation, ofWorker, afterIndex);
+        }
         LOG.debug("{}: {}", mutation, outcome);
         return Errnos.result(outcome);
     }

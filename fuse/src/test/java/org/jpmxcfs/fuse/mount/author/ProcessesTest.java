@@ -130,6 +130,26 @@ class ProcessesTest {
     }
 
     @Test
+    void shouldKnowATaskThatHaHasStarted() throws Exception {
+        // given
+        String service =
+                "$0 = 'pve-ha-lrm'; if (fork) { wait; exit }"
+                        + "open my $f, '<', '/proc/self/stat'; my $s = (split ' ', <$f>)[21];"
+                        + "$0 = sprintf('task UPID:n1:%08X:%08X:%08X:qmstart:100:root@pam:',"
+                        + " $$, $s, time); $| = 1; print \"$$\\n\"; <STDIN>;";
+        Process perl = new ProcessBuilder("perl", "-e", service).start();
+        try (Writer input = perl.outputWriter()) {
+            // when
+            Author task =
+                    processes.of(UID, Integer.parseInt(perl.inputReader().readLine()), () -> null);
+            // then
+            assertEquals("pve-ha-lrm", task.program());
+            assertEquals("qmstart 100", task.apiRequest());
+            input.append('\n');
+        }
+    }
+
+    @Test
     void shouldNameTheProcessOfAThread() throws Exception {
         // given
         int[] id = new int[1];

@@ -10,6 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.cluster.ordering.observed.LocalWriters.Writer;
+import org.jpmxcfs.fuse.mount.author.RequestUsers;
+import org.jpmxcfs.fuse.mount.author.RequestUsers.Mark;
 import org.jpmxcfs.fuse.proxmox.HaState;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
@@ -38,8 +41,10 @@ final class ChangeAuthors implements AutoCloseable {
     private final Supplier<Tree> tree;
     private final String nodeName;
     private final PeerLog log;
+    private final RequestUsers requests;
     private final LocalWriters writers;
     private final Map<String, Author> submitted = new ConcurrentHashMap<>(); // by path
+    private volatile int ownId;
     private NodeNames names; // as of the corosync.conf below
     private Attributes namesOf; // null if there is none
 
@@ -52,11 +57,17 @@ final class ChangeAuthors implements AutoCloseable {
      */
     record Change(int node, long seconds, String path, Mutation mutation, Arrival arrival) {}
 
-    ChangeAuthors(Path mountPoint, Supplier<Tree> tree, String nodeName, PeerLog log) {
+    ChangeAuthors(
+            Path mountPoint,
+            Supplier<Tree> tree,
+            String nodeName,
+            PeerLog log,
+            RequestUsers requests) {
+        this.requests = requests;
         this.tree = tree;
         this.nodeName = nodeName;
         this.log = log;
-        this.writers = new LocalWriters(mountPoint, tree);
+        this.writers = new LocalWriters(mountPoint, tree, requests::markAfterwards);
     }
 
     LocalWriters writers() {
@@ -93,25 +104,49 @@ final class ChangeAuthors implements AutoCloseable {
         }
     }
 
-    /** The author of a change, as far as it is certain. Call it once for each change. */
-    Author of(Change change) {
-        Optional<Author> process =
-                isLocal(change)
-                        ? writers.take(change.path, change.arrival)
-                                .or(() -> Optional.ofNullable(submitted.get(change.path)))
-                        : Optional.empty();
-        if (process.isEmpty()) {
-            return logged(change).or(() -> recovery(change)).orElse(Author.UNKNOWN);
+    /** Who has made a change, as far as it is certain. Call it once for each change. */
+    Writer of(Change change) {
+        Optional<Writer> process =
+                isLocal(change) ? writers.take(change.path, change.arrival) : Optional.empty();
+        if (process.isPresent()) {
+            return new Writer(withUser(process.get().by(), change), process.get().mark());
         }
-        Author by = process.get();
+        Author by =
+                Optional.ofNullable(submitted.get(change.path))
+                        .filter(own -> isLocal(change))
+                        .or(() -> logged(change))
+                        .or(() -> recovery(change))
+                        .orElse(Author.UNKNOWN);
+        return new Writer(by, Optional.empty());
+    }
+
+    /** The tree has a change now, as its last entry. */
+    void applied(Change change, Writer writer) {
+        if (change.mutation instanceof Mutation.MakeDirectory) {
+            writers.watchNew(change.path);
+        }
+        if (writer.mark().isPresent()) {
+            ownId = change.node;
+            Mark mark = new Mark(writer.mark().get().requestCount(), change.seconds);
+            long before = tree.get().appliedIndex() - 1;
+            requests.changed(writer.by(), change.mutation, change.path, before, mark);
+        }
+    }
+
+    /** The id of this node in the last change by one of its workers. */
+    int ownId() {
+        return ownId;
+    }
+
+    private Author withUser(Author process, Change change) {
         GuestPath guest = guestOf(change);
-        if (guest == null || !by.apiUser().isEmpty()) {
-            return by;
+        Optional<Author> logged = Optional.empty();
+        if (process.awaitsUser() && guest != null) {
+            logged = users(change).ofEdit(process.pid(), Long.toString(guest.id()));
+        } else if (process.isTask() && process.apiUser().isEmpty()) { // it had lost its title
+            logged = users(change).ofTask(process.pid());
         }
-        return users(change)
-                .ofEdit(by.pid(), Long.toString(guest.id()))
-                .map(edit -> by.workingFor(edit.apiUser(), edit.apiRequest()))
-                .orElse(by);
+        return logged.map(by -> process.workingFor(by.apiUser(), by.apiRequest())).orElse(process);
     }
 
     /** The author according to the cluster log alone. */

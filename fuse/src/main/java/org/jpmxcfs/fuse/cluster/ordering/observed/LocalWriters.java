@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.machine.libc.DirectoryEvents;
 import org.jpmxcfs.fuse.mount.author.Processes;
+import org.jpmxcfs.fuse.mount.author.RequestUsers.Mark;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -38,6 +39,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
 
     private final Path mountPoint;
     private final Supplier<Tree> tree;
+    private final Supplier<Mark> marks;
     private final Processes processes = new Processes();
     private final Map<String, List<Event>> events = new HashMap<>(); // by path; guarded by this
     private final Map<Integer, Event> newest = new HashMap<>(); // by process; guarded by this
@@ -46,20 +48,28 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     private volatile DirectoryEvents source; // null while the kernel names no processes
     private String refusal = ""; // why it last refused
 
+    /**
+     * A process, which is unknown if it had ended.
+     *
+     * @param mark of the access log at its change, if it is a worker of Proxmox's API
+     */
+    record Writer(Author by, Optional<Mark> mark) {}
+
     private static final class Event {
         private final int process;
-        private final Author by; // unknown if the process had ended
+        private final Writer writer;
         private final long nanos = System.nanoTime();
         private int unusedCount;
 
-        Event(int process, Author by, int count) {
+        Event(int process, Writer writer, int count) {
             this.process = process;
-            this.by = by;
+            this.writer = writer;
             this.unusedCount = count;
         }
     }
 
-    LocalWriters(Path mountPoint, Supplier<Tree> tree) {
+    LocalWriters(Path mountPoint, Supplier<Tree> tree, Supplier<Mark> marks) {
+        this.marks = marks;
         this.mountPoint = mountPoint;
         this.tree = tree;
     }
@@ -117,16 +127,20 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     @Override
     public void changed(int process, String path, int countMin) {
         if (process != ProcessHandle.current().pid()) {
-            add(process, processes.of(process, path), path, countMin);
+            Author by = processes.of(process, path);
+            Optional<Mark> mark = by.isApiWorker() ? Optional.of(marks.get()) : Optional.empty();
+            add(process, new Writer(by, mark), path, countMin);
         }
     }
 
-    /** Notes the changes of a process, which is unknown if it has ended. */
-    synchronized void add(int process, Author by, String path, int count) {
+    /** Notes some changes of a process. */
+    synchronized void add(int process, Writer writer, String path, int count) {
         Event last = newest.get(process);
         boolean isRemembered =
-                !by.isKnown() && last != null && System.nanoTime() - last.nanos < ENDED_NANOS_MAX;
-        Event event = new Event(process, isRemembered ? last.by : by, count);
+                !writer.by.isKnown()
+                        && last != null
+                        && System.nanoTime() - last.nanos < ENDED_NANOS_MAX;
+        Event event = new Event(process, isRemembered ? last.writer : writer, count);
         if (events.size() >= PATHS_MAX) { // nobody takes them while the disk is full
             events.clear();
             newest.clear();
@@ -168,21 +182,18 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     }
 
     /** The process that has made a change, if that is certain. Call it once for each change. */
-    synchronized Optional<Author> take(String path, Arrival arrival) {
+    synchronized Optional<Writer> take(String path, Arrival arrival) {
         List<Event> fitting = fitting(path, arrival);
         boolean isComplete = hasUnused(path, arrival) || arrival.isOlderThan(EVENT_NANOS_MAX);
-        fitting.stream()
-                .filter(event -> event.unusedCount > 0)
-                .findFirst()
-                .ifPresent(event -> event.unusedCount--);
+        Optional<Event> used = fitting.stream().filter(event -> event.unusedCount > 0).findFirst();
+        used.ifPresent(event -> event.unusedCount--);
         boolean isCertain =
                 isComplete
                         && lostNanos - arrival.afterNanos() < 0
                         && fitting.stream().map(event -> event.process).distinct().count() == 1;
-        return fitting.stream()
-                .map(event -> event.by)
-                .filter(by -> isCertain && by.isKnown())
-                .findFirst();
+        return used.or(() -> fitting.stream().findFirst())
+                .map(event -> event.writer)
+                .filter(writer -> isCertain && writer.by.isKnown());
     }
 
     /** All changes that were made before this time have been taken. */

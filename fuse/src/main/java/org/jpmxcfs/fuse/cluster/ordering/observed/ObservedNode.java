@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.ordering.observed;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.mount.author.RequestUsers;
 import org.jpmxcfs.fuse.mount.virtual.MembersFile.Membership;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -65,6 +67,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final Materializer materializer;
     private final MountedChanges mounted;
     private final PeerLog log;
+    private final RequestUsers requests;
     private final ChangeAuthors authors;
     private final ObservedTree observed;
     private final ProgressCheck comparison;
@@ -97,8 +100,16 @@ public final class ObservedNode implements Ordering, Sequencer {
         this.mounted = new MountedChanges(mountPoint, materializer::tree);
         this.comparison = new ProgressCheck(mountPoint, materializer::tree);
         this.log = new PeerLog(mountPoint);
+        this.requests =
+                new RequestUsers(
+                        RequestUsers.ACCESS_LOG,
+                        Names.ofText(nodeName),
+                        materializer::tree,
+                        InstantSource.system(),
+                        this::name);
         this.authors =
-                new ChangeAuthors(mountPoint, materializer::tree, Names.ofText(nodeName), log);
+                new ChangeAuthors(
+                        mountPoint, materializer::tree, Names.ofText(nodeName), log, requests);
         this.observed =
                 new ObservedTree(
                         database,
@@ -127,6 +138,7 @@ public final class ObservedNode implements Ordering, Sequencer {
             report(FailureText.of(later), later);
         }
         task.start();
+        requests.start();
     }
 
     /** Waits for a change of the database, and follows it. */
@@ -197,6 +209,14 @@ public final class ObservedNode implements Ordering, Sequencer {
                             .formatted(free >> 20, FREE_BYTES_MIN >> 20));
         }
         observed.follow();
+    }
+
+    private void name(Mutation.LogMessage line, Author by) {
+        try {
+            observed.name(line, by);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void report(String reason, Exception failure) {
@@ -275,6 +295,7 @@ public final class ObservedNode implements Ordering, Sequencer {
             }
             task.close();
             authors.close();
+            requests.close();
             observed.close();
         } catch (IOException e) {
             LOG.debug("the files of pmxcfs were only read", e);

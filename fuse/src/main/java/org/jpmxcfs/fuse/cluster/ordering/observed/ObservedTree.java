@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.cluster.ordering.observed.ChangeAuthors.Change;
+import org.jpmxcfs.fuse.cluster.ordering.observed.LocalWriters.Writer;
 import org.jpmxcfs.fuse.data.DatabaseImport;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.Journal;
@@ -130,6 +131,11 @@ final class ObservedTree implements AutoCloseable {
         return append(0, timeMillis, by, mutation);
     }
 
+    /** Adds the line that names the user of earlier changes of this node. */
+    synchronized void name(Mutation.LogMessage line, Author by) throws IOException {
+        append(authors.ownId(), clock.millis(), by, line);
+    }
+
     /** Reads what there is, since pmxcfs overwrites its log. */
     private void readAhead() throws IOException {
         while (ahead.size() < AHEAD_MAX && readOne()) {
@@ -244,12 +250,12 @@ final class ObservedTree implements AutoCloseable {
             readAhead();
         }
         long time = isNow ? now : root.mtime() * 1000;
-        if (!append(root.writer(), time, authors.of(change), mutation).isDone()) {
+        Writer writer = authors.of(change);
+        if (!append(root.writer(), time, writer.by(), mutation).isDone()) {
             return false;
         }
-        if (mutation instanceof Mutation.MakeDirectory) {
-            authors.writers().watchNew(path);
-        } else if (mutation instanceof Mutation.Rename && changed.directory()) {
+        authors.applied(change, writer);
+        if (mutation instanceof Mutation.Rename && changed.directory()) {
             authors.writers().watchDirectories();
         }
         return changed == null || isEqual(changed, tree().get(changed.inode()));

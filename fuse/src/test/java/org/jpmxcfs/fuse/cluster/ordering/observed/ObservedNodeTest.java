@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.it.Until;
+import org.jpmxcfs.fuse.mount.author.RequestUsers;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.LiveDatabase;
@@ -158,7 +159,16 @@ class ObservedNodeTest {
                 };
         ChangeAuthors nobody =
                 new ChangeAuthors(
-                        directory, node.materializer::tree, "node1", new PeerLog(directory));
+                        directory,
+                        node.materializer::tree,
+                        "node1",
+                        new PeerLog(directory),
+                        new RequestUsers(
+                                directory.resolve("access.log"),
+                                "node1",
+                                node.materializer::tree,
+                                clock,
+                                (line, by) -> {}));
 
         // when
         try (nobody;
