@@ -63,7 +63,7 @@ class ClusterCommandsIT {
         assertEquals(1, Files.readAllLines(token).size());
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
-        assertLine("no other member can take over", moved);
+        assertLine("so it has no leader", moved);
         assertLine("jpmxcfs is not mounted here", notMounted);
         assertLine("this node is not in a cluster; make one with", inNoCluster);
         assertTrue(conf.contains("ring0_addr: 127.0.0.1"), conf);

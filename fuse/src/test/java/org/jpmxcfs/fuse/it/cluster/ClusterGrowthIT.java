@@ -128,7 +128,7 @@ class ClusterGrowthIT {
         Member first = cluster.member(1);
         String half = usedToken.substring(0, usedToken.length() / 2);
         requireLine("token is for node node2 and this is node3", cluster.join(3, usedToken));
-        requireLine("was used already", cluster.joinAs("node2", 3, usedToken));
+        requireLine("it has no open invitation", cluster.joinAs("node2", 3, usedToken));
         requireLine("the token is incomplete", cluster.join(3, half));
         requireLine("has a node node2 already", first.command("invite", "node2"));
         String brief = cluster.invite(3, "--valid=1s");
