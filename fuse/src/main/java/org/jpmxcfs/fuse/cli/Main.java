@@ -31,6 +31,7 @@ import org.jpmxcfs.fuse.cli.commands.StatusCommand;
 import org.jpmxcfs.fuse.cli.commands.StrayCommand;
 import org.jpmxcfs.fuse.cli.commands.TryCommand;
 import org.jpmxcfs.fuse.cli.commands.UmountCommand;
+import org.jpmxcfs.fuse.cli.commands.UndoCommand;
 import org.jpmxcfs.fuse.cli.commands.WatchCommand;
 import org.jpmxcfs.fuse.cli.commands.WebCommand;
 import org.jpmxcfs.fuse.cli.commands.cluster.ClusterCommand;
@@ -76,6 +77,7 @@ public final class Main implements CommandHost.Program {
                     QueryCommand.class,
                     ShowCommand.class,
                     DiffCommand.class,
+                    UndoCommand.class,
                     RestoreCommand.class,
                     DriftCommand.class,
                     PullCommand.class,

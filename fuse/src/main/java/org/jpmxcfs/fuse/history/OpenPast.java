@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.files.Printable;
-import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.Polling;
@@ -103,7 +102,11 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
 
     /** Plans to restore a path as of a moment. If exact, files that were created since then go. */
     public RestorationPlan planRestoration(
-            String path, Moment moment, SharedFiles now, boolean isExact, ProgressListener progress)
+            String path,
+            Moment moment,
+            RestorationTarget now,
+            boolean isExact,
+            ProgressListener progress)
             throws IOException {
         try (PastState then = at(moment, progress)) {
             return RestorationPlan.of(then, path, now, isExact, isAlone());

@@ -7,7 +7,9 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,8 @@ import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.materializer.views.GuestType;
 
 /** The tree as of one entry, in memory. */
 public record PastState(Timeline timeline, Replayer replayer) implements AutoCloseable {
@@ -66,7 +70,24 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
 
     public List<Attributes> list(String directory) {
         Attributes entry = tree().find(directory);
-        return entry == null ? List.of() : tree().list(entry.inode());
+        return entry == null || !entry.isDirectory() ? List.of() : tree().list(entry.inode());
+    }
+
+    /** Where each guest is configured, by its id. */
+    public Map<Long, GuestPath> guests() {
+        Map<Long, GuestPath> guests = new HashMap<>();
+        for (Attributes node : list("nodes")) {
+            for (GuestType type : GuestType.values()) {
+                String directory = GuestPath.NODES + node.name() + "/" + type.directory();
+                for (Attributes file : list(directory)) {
+                    GuestPath guest = GuestPath.parse(directory + "/" + file.name());
+                    if (guest != null && !file.isDirectory()) {
+                        guests.put(guest.id(), guest);
+                    }
+                }
+            }
+        }
+        return guests;
     }
 
     static Optional<byte[]> content(Tree tree, String path) {

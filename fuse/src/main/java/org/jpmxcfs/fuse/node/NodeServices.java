@@ -39,6 +39,7 @@ import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
 import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.FindingsFile;
 import org.jpmxcfs.fuse.proxmox.ObservedFiles;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -303,7 +304,9 @@ final class NodeServices extends NodePart {
                 engine::newestLogLines,
                 handlers,
                 findings::content,
-                measured::changeTimes);
+                measured::changeTimes,
+                storage.view()::open,
+                () -> ProxmoxApi.of(config.place()));
     }
 
     /** The present status of the node. Any thread. */

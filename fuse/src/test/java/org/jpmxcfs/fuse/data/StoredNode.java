@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
@@ -110,6 +111,11 @@ public final class StoredNode implements AutoCloseable {
     /** Its files, as a part of the daemon reaches them. */
     public SharedFiles files() {
         return new SequencedFiles(materializer::tree, sequencer);
+    }
+
+    /** The same for a process with this author. */
+    public SharedFiles filesBy(Author by) {
+        return new SequencedFiles(materializer::tree, sequencer).by(by);
     }
 
     /** Index of the newest entry. */

@@ -178,7 +178,7 @@ class OpenPastTest {
         Optional<String> trouble = plan.carryOut(plan.actions().get(0));
 
         // then
-        assertTrue(trouble.orElseThrow().startsWith("this guest is configured elsewhere"));
+        assertTrue(trouble.orElseThrow().startsWith("vm 100 is another guest now"));
         assertEquals(List.of(), node.files().list("nodes/a/qemu-server"));
     }
 
@@ -212,7 +212,7 @@ class OpenPastTest {
         // then
         assertEquals(Set.of(), plan.kept());
         assertEquals(List.of(), plan("", true).actions());
-        assertEquals("cores: 1", text(GUEST));
+        assertEquals("cores: 1", text("nodes/b/qemu-server/100.conf"));
         assertEquals("same", text("firewall/same.fw"));
         assertEquals(Optional.empty(), node.files().read("later.cfg"));
     }
@@ -440,7 +440,11 @@ class OpenPastTest {
     private RestorationPlan plan(String path, boolean isExact) throws IOException {
         try (OpenPast past = OpenPast.of(node.data())) {
             return past.planRestoration(
-                    path, Moment.after(then), node.files(), isExact, ProgressListener.NONE);
+                    path,
+                    Moment.after(then),
+                    RestorationTarget.of(node.files()),
+                    isExact,
+                    ProgressListener.NONE);
         }
     }
 

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -105,11 +106,40 @@ class DescriptionTest {
     }
 
     @Test
+    void shouldUndoAsDescribedAndRefuseAnOutdatedPlan() throws Exception {
+        // given
+        node.files().replace("storage.cfg", "dir: a\n\tpath /a\n".getBytes(StandardCharsets.UTF_8));
+        String change = "{\"change\":" + client.json("/tree").get("index").asLong();
+        JsonNode preview =
+                parse(client.send("POST", "/api/v1/undo", change + ",\"dryRun\":true}").body());
+
+        // when
+        HttpResponse<String> outdated =
+                client.send("POST", "/api/v1/undo", change + ",\"plan\":\"other\"}");
+        JsonNode done =
+                parse(
+                        client.send(
+                                        "POST",
+                                        "/api/v1/undo",
+                                        change + ",\"plan\":" + preview.get("plan") + "}")
+                                .body());
+
+        // then
+        requireValid(schema("/undo", "post"), preview);
+        requireValid(schema("/undo", "post"), done);
+        assertEquals(409, outdated.statusCode());
+        assertFalse(preview.get("done").asBoolean());
+        assertTrue(done.get("done").asBoolean(), done::toString);
+        assertTrue(node.files().read("storage.cfg").isEmpty());
+        assertEquals(400, client.send("POST", "/api/v1/undo", "{}").statusCode());
+    }
+
+    @Test
     void shouldEndATrialAsDescribed() throws Exception {
         // given
         DataDirectory data = new DataDirectory(dir);
         new Trials(node.files(), () -> OpenPast.of(data), InstantSource.system())
-                .begin(Author.UNKNOWN, "node1", Duration.ofMinutes(5), Trials.USUAL_PATHS);
+                .begin(Author.UNKNOWN, "node1", Duration.ofMinutes(5), List.of("storage.cfg"));
 
         // when
         HttpResponse<String> answer =

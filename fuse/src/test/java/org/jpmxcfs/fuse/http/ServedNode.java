@@ -33,6 +33,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.health.HealthCheck;
+import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.OpenSecrets;
 import org.jpmxcfs.fuse.http.access.Secret;
@@ -80,7 +81,9 @@ final class ServedNode implements AutoCloseable {
                         count -> servedTree().clusterLog().newest(count),
                         handlers,
                         new FindingsFile(node::tree)::content,
-                        () -> ChangeTimes.NONE);
+                        () -> ChangeTimes.NONE,
+                        progress -> HistoryView.temporary(data, progress),
+                        Optional::empty);
         server = WebServer.start(new InetSocketAddress("127.0.0.1", port), null, served, codes);
         http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(10)).build();
     }

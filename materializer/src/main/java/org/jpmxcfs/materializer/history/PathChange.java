@@ -93,16 +93,6 @@ public record PathChange(
         return as(firstIndex, kind, place, null, false, sizes.before(), sizes.after());
     }
 
-    /** This change; for a transfer, one change for each path that it has changed. */
-    public Stream<PathChange> byPath() {
-        return takeover == null
-                ? Stream.of(this)
-                : takeover.sizes().keySet().stream()
-                        .filter(name -> !name.isEmpty())
-                        .sorted()
-                        .map(this::seenAt);
-    }
-
     /** This rename of a temporary file as a change of its target. */
     PathChange asWrite() {
         return replaces

@@ -10,9 +10,11 @@ import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.SavedText;
 import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
@@ -68,6 +70,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
     @Option(names = "--dry-run", description = "Only show what would be removed.")
     private boolean isDryRun;
 
+    @Mixin private YesOption yes;
     @Mixin private JsonOption json;
 
     @Override
@@ -82,6 +85,9 @@ public final class HistoryRedactCommand extends PrintingCommand {
         try (OpenPast past = OpenPast.of(mount.data());
                 ProgressLine progress = reading()) {
             String name = treePath.name();
+            if (at != null && at.asIndex().isPresent()) {
+                RedactionSearch.requireChangeOf(past, name, at.asIndex().getAsLong());
+            }
             RedactionSearch.Sought sought =
                     at == null
                             ? RedactionSearch.Sought.text(Names.ofText(text))
@@ -90,9 +96,13 @@ public final class HistoryRedactCommand extends PrintingCommand {
             String node = mount.status().daemon().node();
             found = RedactionSearch.of(past, name, sought, user, node, progress);
         }
+        if (!json.isWanted()) {
+            printVersions(found);
+        }
         boolean isDone = false;
         List<String> ofPmxcfs = KnownHashes.missing(mount.status().order(), mount.data());
         if (!isDryRun) {
+            yes.askIfTyped("This cannot be undone. Remove the contents?");
             new Redactions(mount.files()).add(found.redaction());
             try (ProgressLine progress = ProgressLine.on(err, "rewriting the journal")) {
                 long startNanos = System.nanoTime();
@@ -107,6 +117,19 @@ public final class HistoryRedactCommand extends PrintingCommand {
             }
         }
         print(treePath, found, isDone, mount, ofPmxcfs);
+    }
+
+    private void printVersions(RedactionSearch.Found found) {
+        out.println("These versions lose their content:");
+        for (RedactionSearch.Version version : found.versions()) {
+            out.println(
+                    "  %s  entry %d  %s"
+                            .formatted(
+                                    Facts.timeOfMillis(version.timeMillis()),
+                                    version.index(),
+                                    Printable.path(version.path())));
+        }
+        out.flush();
     }
 
     private String text() throws IOException {

@@ -1,30 +1,44 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.jpmxcfs.fuse.cli.options.ApiOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.ViewAccess;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
+import org.jpmxcfs.fuse.cli.text.PlanOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cli.text.UndoDialogue;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.Printable;
-import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.EditSearch;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.RestorationPlan;
 import org.jpmxcfs.fuse.history.TimeText;
-import org.jpmxcfs.fuse.history.Undo;
+import org.jpmxcfs.fuse.history.undo.PlanPreview;
+import org.jpmxcfs.fuse.history.undo.Undo;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.ConfigCheck;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PathChange;
-import org.jpmxcfs.materializer.history.ProgressListener;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,20 +48,19 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a past version of a file or directory, also after it was deleted.",
-            "Writes through the mount, as any program would. Files created since then are "
-                    + "kept unless --exact is given."
+            "Shows the difference first, and asks if you have typed the command; a script is not asked. Files created since then are kept unless --exact is given. A guest stays on its node and keeps its snapshots."
         },
         footer = {
             "  jpmxcfs restore storage.cfg",
             "  jpmxcfs restore storage.cfg --undo=4711",
-            "  jpmxcfs restore qemu-server/100.conf --at='today 9:00'",
+            "  jpmxcfs restore 100 --at='today 9:00'",
             "  jpmxcfs restore /mnt/pve/firewall --at=1000 --dry-run",
             "  jpmxcfs restore / --into=/root/pve"
         })
 public final class RestoreCommand extends PrintingCommand {
     private static final int VERSIONS = 10;
 
-    @Parameters(paramLabel = "PATH", description = TreePath.FORMS + "; / is the whole tree.")
+    @Parameters(paramLabel = "PATH", description = ViewAccess.FORMS + "; / is the whole tree.")
     private String path;
 
     @Mixin private NodeDirOption dataDir;
@@ -80,7 +93,23 @@ public final class RestoreCommand extends PrintingCommand {
                             + " and change nothing in the tree. Needs no mount.")
     private Path into;
 
+    @Mixin private YesOption yes;
+    @Mixin private ApiOption api;
     @Mixin private TreeMountOption mount;
+    @Mixin private JsonOption json;
+
+    /** What is restored, for programs. */
+    private record Answer(
+            boolean dryRun,
+            List<Step> actions,
+            List<String> kept,
+            List<PlanPreview.Item> items,
+            List<String> notes,
+            List<String> findings,
+            List<String> remarks) {}
+
+    /** An action; its trouble is null if it has none. */
+    private record Step(String kind, String path, String trouble) {}
 
     @Override
     protected void run() throws IOException {
@@ -92,6 +121,7 @@ public final class RestoreCommand extends PrintingCommand {
         if (into != null && (undone != null || isExact || isDry)) {
             throw misuse("beside --into only --at is possible");
         }
+        requireBeside("--json", "--at", "--undo", "--into");
         TreePath given = TreePath.of(path);
         if (into != null) {
             copy(given);
@@ -99,15 +129,21 @@ public final class RestoreCommand extends PrintingCommand {
         }
         TreePath treePath =
                 given.mount() == null ? new TreePath(given.name(), mount.find()) : given;
-        if (at == null && undone == null) {
+        if (undone != null) {
+            undo(treePath);
+        } else if (at != null) {
+            restore(treePath);
+        } else {
             printVersions(treePath);
-            return;
         }
-        RestorationPlan plan = plan(treePath);
-        plan.kept().stream()
-                .sorted()
-                .forEach(name -> out.println("keep     " + Printable.path(name)));
-        carryOut(plan);
+    }
+
+    /** The path that the argument stands for, which may name a guest. */
+    private String resolved(TreePath given, OpenPast past, ProgressLine progress)
+            throws IOException {
+        OptionalLong index =
+                at == null ? OptionalLong.empty() : OptionalLong.of(at.index(past.timeline()));
+        return ViewAccess.subject(dataDir.withJournalOf(given), path, index, progress).path();
     }
 
     private void copy(TreePath given) throws IOException {
@@ -115,19 +151,23 @@ public final class RestoreCommand extends PrintingCommand {
         try (OpenPast open = OpenPast.of(dataDir.withJournalOf(given));
                 ProgressLine progress = reading()) {
             Moment wanted = at == null ? Moment.after(open.timeline().lastIndex()) : at;
-            OpenPast.Copied copied = open.exportTo(directory, given.name(), wanted, progress);
+            String name = resolved(given, open, progress);
+            OpenPast.Copied copied = open.exportTo(directory, name, wanted, progress);
             out.println(
-                    "%s: as after entry %d"
-                            .formatted(
-                                    directory.resolve(Names.toText(given.name())), copied.index()));
+                    json.isWanted()
+                            ? StatusJson.tree(copied)
+                            : "%s: as after entry %d"
+                                    .formatted(
+                                            directory.resolve(Names.toText(name)), copied.index()));
             copied.requireWhole();
         }
     }
 
     private void printVersions(TreePath treePath) throws IOException {
-        String name = treePath.name();
         try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
-                LiveHistory history = open.live(ProgressListener.NONE)) {
+                ProgressLine progress = reading();
+                LiveHistory history = open.live(progress)) {
+            String name = resolved(treePath, open, progress);
             ChangeFilter filter = ChangeFilter.ALL.of(ChangeFilter.configurationIn(name));
             List<PathChange> changes =
                     new EditSearch(history, name).newest(Long.MAX_VALUE, VERSIONS, filter);
@@ -143,40 +183,80 @@ public final class RestoreCommand extends PrintingCommand {
                 "Give --at=CHANGE for the version after a change, or --undo=CHANGE without it.");
     }
 
-    private RestorationPlan plan(TreePath treePath) throws IOException {
-        String name = treePath.name();
-        try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
+    private void undo(TreePath treePath) throws IOException {
+        DataDirectory data = dataDir.withJournalOf(treePath);
+        UndoPlan plan;
+        try (ProgressLine progress = reading();
+                HistoryView view = ViewAccess.open(data, progress);
+                OpenPast past = OpenPast.of(data)) {
+            Subject subject = view.guests().subject(path, treePath.name(), OptionalLong.of(undone));
+            plan = new Undo(view, past, api.target(treePath.mount()), progress).of(undone, subject);
+        }
+        new UndoDialogue(out, err, json.isWanted(), isDry, yes::askIfTyped)
+                .run(plan, treePath.mount().status());
+    }
+
+    private void restore(TreePath treePath) throws IOException {
+        RestorationPlan plan;
+        String name;
+        try (OpenPast past = OpenPast.of(dataDir.withJournalOf(treePath));
                 ProgressLine progress = reading()) {
-            SharedFiles now = treePath.mount().files();
-            if (undone != null) {
-                return Undo.plan(open, name, undone, now);
-            }
-            RestorationPlan plan = open.planRestoration(name, at, now, isExact, progress);
-            if (plan.actions().isEmpty()) {
-                out.println(
-                        Printable.path(name)
-                                + ": is as it was then, nothing to do; --undo takes back what a change did");
-            }
-            return plan;
+            name = resolved(treePath, past, progress);
+            plan = past.planRestoration(name, at, api.target(treePath.mount()), isExact, progress);
+        }
+        PrintWriter people = json.isWanted() ? err : out;
+        List<PlanPreview.Item> items = PlanPreview.of(plan);
+        List<String> findings = plan.newFindings().stream().map(ConfigCheck.Finding::line).toList();
+        new PlanOutput(people).preview(items, plan.notes(), findings);
+        if (plan.actions().isEmpty()) {
+            people.println(
+                    Printable.path(name)
+                            + ": is as it was then, nothing to do; --undo takes back what a change did");
+        } else if (!isDry && !items.isEmpty()) {
+            yes.askIfTyped("Restore it?");
+        }
+        List<String> kept = plan.kept().stream().sorted().map(Printable::path).toList();
+        kept.forEach(file -> people.println("keep     " + file));
+        List<Step> steps = carryOut(plan, people);
+        if (json.isWanted()) {
+            out.println(
+                    StatusJson.tree(
+                            new Answer(
+                                    isDry,
+                                    steps,
+                                    kept,
+                                    items,
+                                    plan.notes(),
+                                    findings,
+                                    plan.remarks())));
+        }
+        long failed = steps.stream().filter(step -> step.trouble != null).count();
+        if (failed > 0 && !isDry) {
+            throw new UserException(
+                    "%d of %d could not be restored; the lines above say why"
+                            .formatted(failed, steps.size()));
         }
     }
 
-    private void carryOut(RestorationPlan plan) throws UserException {
-        int failed = 0;
+    /** Goes on after a refusal: one locked guest must not hold up the recovery of a whole tree. */
+    private List<Step> carryOut(RestorationPlan plan, PrintWriter people) {
+        List<Step> steps = new ArrayList<>();
         for (RestorationPlan.Action action : plan.actions()) {
-            Optional<String> trouble = isDry ? Optional.empty() : plan.carryOut(action);
-            failed += trouble.isPresent() ? 1 : 0;
-            out.println(line(action) + trouble.map(why -> ": " + why).orElse(""));
-            out.flush();
+            Optional<String> trouble =
+                    isDry ? RestorationPlan.obstacle(action) : plan.carryOut(action);
+            steps.add(
+                    new Step(
+                            action.kind().word(),
+                            Names.toText(action.path()),
+                            trouble.orElse(null)));
+            people.println(line(action) + trouble.map(why -> ": " + why).orElse(""));
+            people.flush();
         }
+        plan.remarks().forEach(people::println);
         if (isDry) {
-            out.println("this was a dry run: nothing was changed");
+            people.println("this was a dry run: nothing was changed");
         }
-        if (failed > 0) {
-            throw new UserException(
-                    "%d of %d could not be restored; the lines above say why"
-                            .formatted(failed, plan.actions().size()));
-        }
+        return steps;
     }
 
     private static String line(RestorationPlan.Action action) {

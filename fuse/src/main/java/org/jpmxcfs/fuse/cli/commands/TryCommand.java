@@ -44,7 +44,7 @@ public final class TryCommand extends PrintingCommand {
     @Parameters(
             paramLabel = "PATH",
             description =
-                    "Files and directories of the tree that are undone (default: firewall, sdn,"
+                    "Files and directories of the tree that are undone (default: firewall, nodes/*/host.fw, sdn,"
                             + " storage.cfg, datacenter.cfg and corosync.conf).")
     private List<String> paths = List.of();
 
@@ -93,7 +93,15 @@ public final class TryCommand extends PrintingCommand {
             covered.add(TreePath.of(path).name());
         }
         Trial trial =
-                begin(mount, trials, length, covered.isEmpty() ? Trials.USUAL_PATHS : covered, err);
+                begin(
+                        mount,
+                        trials,
+                        length,
+                        covered.isEmpty() ? trials.usualPaths() : covered,
+                        err);
+        for (String path : covered) {
+            trials.absence(path).ifPresent(this::note);
+        }
         print(trial, beginningText(trial));
     }
 

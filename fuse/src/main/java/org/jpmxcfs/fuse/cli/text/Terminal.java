@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * the environment sets NO_COLOR (see no-color.org).
  */
 public record Terminal(boolean hasColours) {
+    public static final int INPUT = 0;
     public static final int OUTPUT = 1;
 
     static final int ERRORS = 2;

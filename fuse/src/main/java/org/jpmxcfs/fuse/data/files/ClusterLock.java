@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.LockTable;
@@ -21,6 +23,13 @@ public final class ClusterLock {
     private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
     private static final int TRIES = 20; // 10 s; each try is a change that all nodes get
     private static final long RENEWAL_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private static final Pattern FIREWALL =
+            Pattern.compile(
+                    "(firewall/(cluster|(?<guest>\\d+))|nodes/(?<node>[\\w-]+)/host|sdn/firewall/(?<vnet>\\w+))\\.fw");
+    private static final Pattern LOCKED_FILES =
+            Pattern.compile(
+                    "((ha|sdn|mapping|virtual-guest|priv(/acme)?)/)?[\\w-]+\\.(cfg|conf|cron)");
 
     private final SharedFiles files;
     private final String subject;
@@ -61,13 +70,27 @@ public final class ClusterLock {
         return new ClusterLock(files, path, nameFor(path), pauseNanos, System::nanoTime);
     }
 
-    private static String nameFor(String path) {
+    /** Whether Proxmox's tools change this file under a lock of the whole cluster. */
+    public static boolean isUsedFor(String path) {
+        return LOCKED_FILES.matcher(path).matches() || FIREWALL.matcher(path).matches();
+    }
+
+    /** The name of the lock of a file. Several files may share one. */
+    public static String nameFor(String path) {
+        Matcher firewall = FIREWALL.matcher(path);
+        if (firewall.matches()) {
+            if (firewall.group("guest") != null) {
+                return "firewall-vm-" + firewall.group("guest");
+            } else if (firewall.group("node") != null) {
+                return "firewall-host-" + firewall.group("node");
+            }
+            String vnet = firewall.group("vnet");
+            return vnet == null ? "firewall-cluster" : "firewall-vnet-" + vnet;
+        }
         if (path.startsWith("ha/") || path.startsWith("sdn/")) {
             return "domain-" + path.substring(0, path.indexOf('/'));
         }
-        return path.equals("firewall/cluster.fw")
-                ? "firewall-cluster"
-                : "file-" + path.replaceAll("[./]", "_");
+        return "file-" + path.replaceAll("[./]", "_");
     }
 
     /** Does some work under the lock; fails when that is not free within 10 s, or was lost. */

@@ -32,6 +32,11 @@ public interface SharedFiles {
 
     Optional<byte[]> read(String path) throws IOException;
 
+    /** As {@link #read}, but also empty where a directory is. */
+    default Optional<byte[]> readIfFile(String path) throws IOException {
+        return kind(path) == Kind.FILE ? read(path) : Optional.empty();
+    }
+
     /** The contents of all wanted files at or below some paths, by path. */
     default SortedMap<String, byte[]> contents(Collection<String> paths, Predicate<String> isWanted)
             throws IOException {

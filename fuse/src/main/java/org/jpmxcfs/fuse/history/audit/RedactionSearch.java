@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
@@ -89,7 +91,11 @@ public final class RedactionSearch {
             int versionCount,
             List<String> copies,
             List<String> holders,
-            Redaction redaction) {}
+            Redaction redaction,
+            List<Version> versions) {}
+
+    /** A content that is removed, and the entry that completed it. */
+    public record Version(String path, long index, long timeMillis) {}
 
     /** A content of a file, from the entry that wrote it as a whole until its replacement. */
     private static final class Content {
@@ -130,6 +136,24 @@ public final class RedactionSearch {
                 .formatted(
                         Pattern.quote(file.substring(0, start)),
                         Pattern.quote(file.substring(start)));
+    }
+
+    /** Refuses a mistyped number, which would stand for an earlier change and destroy that. */
+    public static void requireChangeOf(OpenPast past, String path, long index) throws IOException {
+        past.timeline().requireHeld(index);
+        boolean isChange =
+                index == past.timeline().baseIndex() // for what was written before the history
+                        // begins
+                        || past.changesOf(path).stream()
+                                .anyMatch(
+                                        step ->
+                                                step.firstIndex() <= index
+                                                        && index <= step.index());
+        if (!isChange) {
+            throw new RefusedException(
+                    "%s has no change %d".formatted(Printable.path(path), index),
+                    "'jpmxcfs history PATH' lists them");
+        }
     }
 
     /**
@@ -273,7 +297,16 @@ public final class RedactionSearch {
                 (int) files.stream().filter(names::contains).count(),
                 files.stream().filter(file -> !names.contains(file)).distinct().toList(),
                 holders,
-                redaction);
+                redaction,
+                replaced.stream()
+                        .map(
+                                c ->
+                                        new Version(
+                                                AtomicWrites.targetOf(c.path),
+                                                c.lastIndex,
+                                                c.firstMillis))
+                        .sorted(Comparator.comparingLong(Version::index))
+                        .toList());
     }
 
     // --- replay ---------------------------------------------------------------------------------

@@ -8,6 +8,8 @@ import java.util.List;
  * @param person that user's id, unsigned 32 bit
  * @param startMillis clock of that node then, in milliseconds since 1970
  * @param seconds how long it lasts
+ * @param directories those at, below and above its paths that existed when it began; null if an
+ *     older version began it
  * @param outcome what became of it; null before that is decided
  */
 public record Trial(
@@ -20,6 +22,7 @@ public record Trial(
         long seconds,
         List<String> paths,
         int parts,
+        List<String> directories,
         Outcome outcome) {
     static final int FORMAT = 1;
 
@@ -39,7 +42,18 @@ public record Trial(
     }
 
     Trial with(Outcome end) {
-        return new Trial(format, id, user, person, node, startMillis, seconds, paths, parts, end);
+        return new Trial(
+                format,
+                id,
+                user,
+                person,
+                node,
+                startMillis,
+                seconds,
+                paths,
+                parts,
+                directories,
+                end);
     }
 
     public String outcomeText() {

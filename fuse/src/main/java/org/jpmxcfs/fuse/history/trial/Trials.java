@@ -3,11 +3,14 @@ package org.jpmxcfs.fuse.history.trial;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -39,8 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class Trials {
     private static final Logger LOG = LoggerFactory.getLogger(Trials.class);
 
-    /** The files and directories that a trial covers by default. */
-    public static final List<String> USUAL_PATHS =
+    private static final List<String> USUAL_PATHS =
             List.of("firewall", "sdn", "storage.cfg", "datacenter.cfg", CorosyncConf.PATH);
 
     private final SharedFiles files;
@@ -59,6 +61,30 @@ public final class Trials {
         this.records = new TrialFiles(files);
         this.history = history;
         this.clock = clock;
+    }
+
+    /** The files and directories that a trial covers by default, with each node's firewall. */
+    public List<String> usualPaths() throws IOException {
+        Stream<String> ofNodes =
+                files.list("nodes").stream().sorted().map(node -> "nodes/" + node + "/host.fw");
+        return Stream.concat(USUAL_PATHS.stream(), ofNodes).toList();
+    }
+
+    /** What to tell a user who names a path that does not exist; empty if it does. */
+    public Optional<String> absence(String path) throws IOException {
+        if (files.kind(path) != SharedFiles.Kind.NOTHING) {
+            return Optional.empty();
+        }
+        String ending = path.substring(path.lastIndexOf('/') + 1);
+        Optional<String> similar =
+                files.contents(List.of(""), Trials::isCoverable).keySet().stream()
+                        .filter(other -> ("/" + other).endsWith("/" + ending))
+                        .findFirst();
+        return Optional.of(
+                Printable.path(path)
+                        + " does not exist, so the trial only removes it if it is created"
+                        + similar.map(other -> "; did you mean " + Printable.path(other) + "?")
+                                .orElse(""));
     }
 
     /**
@@ -95,12 +121,48 @@ public final class Trials {
                             length.toSeconds(),
                             paths.stream().map(Names::toText).toList(),
                             saved.size(),
+                            directories(paths).stream().map(Names::toText).toList(),
                             null);
             records.begin(trial, saved);
             return trial;
         } finally {
             records.lock.release();
         }
+    }
+
+    /** The directories that exist at, below and above some paths. */
+    private SortedSet<String> directories(List<String> paths) throws IOException {
+        SortedSet<String> found = new TreeSet<>();
+        Deque<String> left = new ArrayDeque<>(paths);
+        for (String path : paths) {
+            for (int end = path.indexOf('/'); end > 0; end = path.indexOf('/', end + 1)) {
+                if (files.kind(path.substring(0, end)) == SharedFiles.Kind.DIRECTORY) {
+                    found.add(path.substring(0, end));
+                }
+            }
+        }
+        while (!left.isEmpty()) {
+            String path = left.pop();
+            if (isCoverable(path) && files.kind(path) == SharedFiles.Kind.DIRECTORY) {
+                found.add(path);
+                files.list(path)
+                        .forEach(name -> left.push(path.isEmpty() ? name : path + '/' + name));
+            }
+        }
+        return found;
+    }
+
+    /** The directories that were made during a trial, each as one that is not to be there. */
+    private SortedMap<String, Boolean> madeDuring(Trial trial) throws IOException {
+        SortedMap<String, Boolean> made = new TreeMap<>();
+        if (trial.directories() != null) {
+            for (String path : directories(trial.paths().stream().map(Names::ofText).toList())) {
+                if (!trial.directories().contains(Names.toText(path))) {
+                    made.put(path, false);
+                }
+            }
+        }
+        return made;
     }
 
     private static void requireCoverable(String path) throws UserException {
@@ -228,6 +290,7 @@ public final class Trials {
             wanted.put(path, saved.get(path)); // null if it was not there
         }
         RestorationPlan plan = RestorationPlan.of(wanted, files, true);
+        plan.addDirectories(madeDuring(decided));
         for (RestorationPlan.Action action : plan.actions()) {
             if (find(decided).filter(found -> found.stage() == Stage.UNDOING).isEmpty()) {
                 // This node was suspended for so long that its lock was released.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -114,7 +115,10 @@ public final class ChangeWords {
             boolean hasBelongings = !belongings.isEmpty() && owner.equals(Optional.of(item));
             String with = hasBelongings ? ", with " + String.join(", ", belongings) : "";
             if (!words.isEmpty()) {
-                lines.add(new Line(item.label(), SettingWords.some(words, ", ") + with));
+                lines.add(
+                        new Line(
+                                item.label(),
+                                undone(change.head()) + SettingWords.some(words, ", ") + with));
             }
         }
         if (change.head().takeover().isPresent() && (withQuiet || !lines.isEmpty())) {
@@ -125,6 +129,12 @@ public final class ChangeWords {
             lines.add(0, new Line("tree", "replaced, " + why));
         }
         return lines;
+    }
+
+    private static String undone(ChangeHead head) {
+        return head.taskType().equals(UndoNote.TASK)
+                ? head.by().apiRequest().replaceFirst(" ", " of ") + ": "
+                : "";
     }
 
     private static List<Item> items(Change change) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Entry;
@@ -90,7 +91,8 @@ final class StepReader {
                             isMoved ? Optional.of(change.path()) : Optional.empty(),
                             change.kind() == PathChange.Kind.SET_MTIME));
         }
-        return Optional.of(new Step(entry, files, Optional.empty()));
+        Entry attributed = UndoNote.attribute(entry, place, tree);
+        return Optional.of(new Step(attributed, files, Optional.empty()));
     }
 
     private Optional<Step> applyTakeover(Entry entry) throws IOException {

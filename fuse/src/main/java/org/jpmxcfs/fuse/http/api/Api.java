@@ -77,7 +77,14 @@ public final class Api implements Pages, AutoCloseable {
                         Map.entry("/guests/moves", history::moves),
                         Map.entry("/samples", samples::answer));
         ChangeEndpoints changes = new ChangeEndpoints(context, pastStates);
-        changing = Map.of("/restore", changes::restore, "/trial", changes::endTrial);
+        changing =
+                Map.of(
+                        "/restore",
+                        changes::restore,
+                        "/undo",
+                        new UndoEndpoint(context, pastStates)::undo,
+                        "/trial",
+                        changes::endTrial);
         clockwork.startAfter(PlotSamples.INTERVAL.toNanos());
     }
 

@@ -4,26 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.security.MessageDigest;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.files.Printable;
-import org.jpmxcfs.fuse.data.files.SharedFiles;
-import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.RestorationPlan;
 import org.jpmxcfs.fuse.history.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.RestorationPlan.Kind;
+import org.jpmxcfs.fuse.history.RestorationTarget;
 import org.jpmxcfs.fuse.history.trial.Trial;
 import org.jpmxcfs.fuse.history.trial.Trials;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,20 +25,7 @@ import org.slf4j.LoggerFactory;
 record ChangeEndpoints(ApiContext context, KeptHistory history) {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeEndpoints.class);
 
-    /** The restoration plan and the present differences. */
-    private record Prepared(long index, RestorationPlan plan, List<FileDifference> differences) {
-        String digest() {
-            MessageDigest digest = Sha256.begin();
-            for (FileDifference file : differences) {
-                byte[] path = Names.toBytes(file.pathAfter());
-                for (byte[] part : new byte[][] {path, file.before(), file.after()}) {
-                    digest.update(Names.toBytes((part == null ? "-" : part.length) + "\0"));
-                    digest.update(part == null ? new byte[0] : part);
-                }
-            }
-            return HexFormat.of().formatHex(digest.digest());
-        }
-    }
+    private record Prepared(long index, RestorationPlan plan) {}
 
     /** Plans a restoration and, unless it is a dry run, carries it out. */
     WebResponse restore(ApiRequest request) throws IOException {
@@ -53,8 +33,8 @@ record ChangeEndpoints(ApiContext context, KeptHistory history) {
         String path = request.path(body.path("path").asText(""));
         Moment at = ApiRequest.moment("at", body.path("at").asText(""));
         boolean isDry = body.path("dryRun").asBoolean(false);
-        Prepared prepared = prepare(path, at, context.files().by(request.caller().by()));
-        String digest = prepared.digest();
+        Prepared prepared = prepare(path, at, context.target(request.caller().by()));
+        String digest = prepared.plan.digest();
         if (!isDry && body.has("plan") && !body.get("plan").asText().equals(digest)) {
             throw Problem.of(
                     409,
@@ -78,42 +58,31 @@ record ChangeEndpoints(ApiContext context, KeptHistory history) {
         ArrayNode kept = answer.putArray("kept");
         prepared.plan.kept().stream().sorted().map(Names::toText).forEach(kept::add);
         answer.set("actions", actions(prepared, path, isDry));
+        prepared.plan.notes().forEach(answer.putArray("notes")::add);
+        prepared.plan.remarks().forEach(answer.putArray("remarks")::add);
         return ApiJson.answer(answer);
     }
 
-    private Prepared prepare(String path, Moment at, SharedFiles now) throws IOException {
+    private Prepared prepare(String path, Moment at, RestorationTarget now) throws IOException {
         return history.query(
                 past -> {
                     long index = at.index(past.timeline());
                     RestorationPlan plan =
                             past.planRestoration(
                                     path, Moment.after(index), now, false, history.timeLimit());
-                    return new Prepared(index, plan, differences(plan));
+                    return new Prepared(index, plan);
                 });
-    }
-
-    private List<FileDifference> differences(RestorationPlan plan) throws IOException {
-        List<FileDifference> differences = new ArrayList<>();
-        for (Action action : plan.actions()) {
-            byte[] now =
-                    action.kind() == Kind.REPLACE
-                            ? context.files().read(action.path()).orElse(null)
-                            : null;
-            differences.add(
-                    new FileDifference(action.path(), now, action.path(), action.content()));
-        }
-        return differences;
     }
 
     private static ArrayNode actions(Prepared prepared, String path, boolean isDry) {
         ArrayNode json = ApiJson.object().arrayNode();
         DifferenceJson differences = new DifferenceJson(path);
-        for (int i = 0; i < prepared.plan.actions().size(); i++) {
-            Action action = prepared.plan.actions().get(i);
-            Optional<String> trouble = isDry ? Optional.empty() : prepared.plan.carryOut(action);
+        for (Action action : prepared.plan.actions()) {
+            Optional<String> trouble =
+                    isDry ? RestorationPlan.obstacle(action) : prepared.plan.carryOut(action);
             ObjectNode one =
                     json.addObject()
-                            .put("kind", word(action.kind()))
+                            .put("kind", action.kind().word())
                             .put("path", Names.toText(action.path()))
                             .put(
                                     "bytesBefore",
@@ -121,14 +90,10 @@ record ChangeEndpoints(ApiContext context, KeptHistory history) {
                             .put("bytesAfter", DifferenceJson.size(action.content()))
                             .put("trouble", trouble.orElse(null));
             if (isDry && action.kind() != Kind.MAKE_DIRECTORY) {
-                one.set("difference", differences.of(prepared.differences.get(i)));
+                one.set("difference", differences.of(action.difference()));
             }
         }
         return json;
-    }
-
-    private static String word(Kind kind) {
-        return kind == Kind.MAKE_DIRECTORY ? "mkdir" : kind.name().toLowerCase(Locale.ROOT);
     }
 
     /** Ends the pending trial: keeps its changes, or undoes them. */

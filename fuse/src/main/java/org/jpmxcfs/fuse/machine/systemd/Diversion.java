@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.machine.ProgramRun;
 
 /**
  * The name of pmxcfs, by which recovery recipes and scripts start the file system: with a diversion

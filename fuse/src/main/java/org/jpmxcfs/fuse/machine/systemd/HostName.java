@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.machine.systemd;
 
 import java.io.IOException;
 import java.util.List;
+import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.log.util.UserException;
 
 /** The name of the running machine. */

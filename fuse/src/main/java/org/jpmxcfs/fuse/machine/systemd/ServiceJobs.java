@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.machine.ProgramRun;
 
 /** The program systemctl(1), for one system. */
 public record Systemctl(Path root) {

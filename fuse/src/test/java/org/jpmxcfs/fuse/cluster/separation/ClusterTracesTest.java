@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.RestorationPlan;
+import org.jpmxcfs.fuse.history.RestorationTarget;
 import org.jpmxcfs.fuse.proxmox.StoppedMachine;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -117,7 +118,7 @@ class ClusterTracesTest {
                                 past.planRestoration(
                                         "",
                                         Moment.after(before),
-                                        tree,
+                                        RestorationTarget.of(tree),
                                         false,
                                         ProgressListener.NONE);
                         plan.actions().forEach(plan::carryOut);

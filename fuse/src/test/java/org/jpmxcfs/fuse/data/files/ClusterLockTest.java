@@ -56,7 +56,10 @@ class ClusterLockTest {
         "mapping/pci.cfg, file-mapping_pci_cfg",
         "ha/resources.cfg, domain-ha",
         "sdn/zones.cfg, domain-sdn",
-        "firewall/cluster.fw, firewall-cluster"
+        "firewall/cluster.fw, firewall-cluster",
+        "firewall/100.fw, firewall-vm-100",
+        "nodes/pve-1/host.fw, firewall-host-pve-1",
+        "sdn/firewall/lan.fw, firewall-vnet-lan"
     })
     void shouldHaveTheNameThatProxmoxUses(String file, String name) throws IOException {
         ClusterLock lock = ClusterLock.ofFile(files, file, pause -> {});

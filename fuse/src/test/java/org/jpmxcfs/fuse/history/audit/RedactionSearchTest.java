@@ -312,6 +312,19 @@ class RedactionSearchTest {
         assertTrue(message.contains("cannot be told apart"), message);
     }
 
+    @Test
+    void shouldRefuseANumberThatIsNoChangeOfTheFile() throws IOException {
+        long own = replace(FILE, "first");
+        long other = replace("other.cfg", "text");
+        replace(FILE, "second");
+
+        try (OpenPast past = OpenPast.of(new DataDirectory(dataDir))) {
+            RedactionSearch.requireChangeOf(past, FILE, own);
+            assertThrows(
+                    UserException.class, () -> RedactionSearch.requireChangeOf(past, FILE, other));
+        }
+    }
+
     private Found search(long index) throws IOException {
         try (OpenPast past = OpenPast.of(new DataDirectory(dataDir))) {
             RedactionSearch.Sought lines = RedactionSearch.linesOf(past, FILE, index);

@@ -94,7 +94,7 @@ class TrialWatchTest {
     @Test
     void shouldWarnOnceAndUndoOnceWhateverTheClocksSay() throws IOException {
         // given
-        trials.begin(ANNA, "a", Duration.ofMinutes(10), Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", Duration.ofMinutes(10), trials.usualPaths());
         Until.holds(
                 "both follow", () -> first.pending().isPresent() && second.pending().isPresent());
         node.write("storage.cfg", "new");
@@ -154,7 +154,7 @@ class TrialWatchTest {
 
         // when
         trials.confirm();
-        trials.begin(ANNA, "a", Duration.ofMinutes(10), Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", Duration.ofMinutes(10), trials.usualPaths());
 
         // then
         Until.holds("both follow", () -> configs.size() == 4);
@@ -163,7 +163,7 @@ class TrialWatchTest {
 
     /** Changes corosync.conf on trial; returns when both nodes use the previous one. */
     private void useNewConfigWithoutQuorum() throws IOException {
-        trials.begin(ANNA, "a", Duration.ofMinutes(10), Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", Duration.ofMinutes(10), trials.usualPaths());
         Until.holds(
                 "both follow", () -> first.pending().isPresent() && second.pending().isPresent());
         node.write("corosync.conf", NEW);
@@ -180,7 +180,7 @@ class TrialWatchTest {
     void shouldGoByTheClockAfterAStart() throws IOException {
         // given
         second.close();
-        trials.begin(ANNA, "a", Duration.ofMinutes(10), Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", Duration.ofMinutes(10), trials.usualPaths());
         Until.holds("it follows", () -> first.pending().isPresent());
         node.write("storage.cfg", "new");
         first.close();
@@ -199,7 +199,7 @@ class TrialWatchTest {
     void shouldUndoNothingIfTheClockIsCorrectedSoonAfterAStart() throws IOException {
         // given
         second.close();
-        trials.begin(ANNA, "a", Duration.ofMinutes(10), Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", Duration.ofMinutes(10), trials.usualPaths());
         Until.holds("it follows", () -> first.pending().isPresent());
         node.write("storage.cfg", "new");
         first.close();

@@ -66,7 +66,7 @@ class TrialsTest {
     @Test
     void shouldUndoWhatWasChangedCreatedAndDeleted() throws IOException {
         // given
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "storage.cfg", "new");
         write(ROOT, "firewall/100.fw", "new");
         write(SERVICE, "datacenter.cfg", "new");
@@ -90,10 +90,33 @@ class TrialsTest {
     }
 
     @Test
+    void shouldCoverTheFirewallOfANodeAndRemoveNewDirectories() throws IOException {
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "nodes/a/host.fw", "IN DROP");
+        files.makeDirectoriesAbove("sdn/firewall/vnet.fw");
+        write(ANNA, "sdn/firewall/vnet.fw", "new");
+        files.delete("firewall/cluster.fw");
+
+        trials.undo().orElseThrow();
+
+        assertEquals(SharedFiles.Kind.NOTHING, files.kind("nodes/a/host.fw"));
+        assertEquals(SharedFiles.Kind.NOTHING, files.kind("sdn"));
+        assertEquals("old", text("firewall/cluster.fw"));
+    }
+
+    @Test
+    void shouldSayThatANamedPathDoesNotExist() throws IOException {
+        String said = trials.absence("cluster.fw").orElseThrow();
+
+        assertTrue(said.endsWith("did you mean firewall/cluster.fw?"), said);
+        assertEquals(Optional.empty(), trials.absence("firewall"));
+    }
+
+    @Test
     void shouldKeepAndNameWhatSomebodyElseHasChanged() throws IOException {
         // given
         write(BERT, "datacenter.cfg", "before the trial");
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "datacenter.cfg", "new");
         write(ANNA, "storage.cfg", "new");
         write(BERT, "storage.cfg", "newer");
@@ -119,7 +142,7 @@ class TrialsTest {
     @Test
     void shouldNeverUndoWhatIsConfirmed() throws IOException {
         // given
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "storage.cfg", "new");
 
         // when
@@ -185,7 +208,7 @@ class TrialsTest {
     @Test
     void shouldGoOnWhereAnotherNodeHasDied() throws IOException {
         // given an undo that dies after its first file
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "storage.cfg", "new");
         write(ANNA, "firewall/cluster.fw", "new");
         SharedFiles dying = new FailingFiles(files, "storage.cfg");
@@ -223,7 +246,7 @@ class TrialsTest {
     void shouldKeepTheCorosyncConfOfAClusterThatIsMadeMeanwhile() throws IOException {
         // given
         String conf = "totem {\n  config_version: 1\n}\n";
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "corosync.conf", conf);
         write(ANNA, "storage.cfg", "new");
 
@@ -241,7 +264,7 @@ class TrialsTest {
         // given
         String old = "totem {\n  config_version: 4\n  token: 1\n}\n";
         node.write("corosync.conf", old);
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "corosync.conf", "totem {\n  config_version: 5\n  token: 2\n}\n");
 
         // when
@@ -285,7 +308,7 @@ class TrialsTest {
     @Test
     void shouldStopWhereAnotherNodeHasFinished() throws IOException {
         // given a node that is suspended at its first file until its lock is released
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "firewall/cluster.fw", "new");
         write(ANNA, "storage.cfg", "new");
         SharedFiles suspended =
@@ -294,6 +317,7 @@ class TrialsTest {
                         "firewall/cluster.fw",
                         () -> {
                             files.delete("priv/lock/jpmxcfs-trial");
+                            files.delete("priv/lock/firewall-cluster");
                             trials.undo().orElseThrow();
                             write(ANNA, "storage.cfg", "newer");
                         });
@@ -308,7 +332,7 @@ class TrialsTest {
     @Test
     void shouldKeepWhatTheNextTrialHasSavedWhereANodeWasSuspended() throws IOException {
         // given a node that is suspended at its last file, until the next trial has begun
-        trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
         write(ANNA, "firewall/cluster.fw", "new");
         SharedFiles suspended =
                 new FailingFiles(
@@ -316,8 +340,9 @@ class TrialsTest {
                         "firewall/cluster.fw",
                         () -> {
                             files.delete("priv/lock/jpmxcfs-trial");
+                            files.delete("priv/lock/firewall-cluster");
                             trials.undo().orElseThrow();
-                            trials.begin(ANNA, "a", LENGTH, Trials.USUAL_PATHS);
+                            trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
                         });
 
         // when

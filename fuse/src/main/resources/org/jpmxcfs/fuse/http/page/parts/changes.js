@@ -3,6 +3,7 @@ import { html, nothing } from '../lib/lit-html.js';
 import { repeat } from '../lib/directives/repeat.js';
 import { address } from '../route.js';
 import { clock, day, moment } from '../text.js';
+import { undoButton } from './undo.js';
 
 /** Edits under the days that they were made on. */
 export function changeList(edits) {
@@ -20,13 +21,14 @@ export function changeList(edits) {
 
 function changeRow(edit) {
   return html`
-    <li>
+    <li class="undoable">
       <a class="change" href=${address('files', edit.path, { to: edit.index })}>
         <time datetime=${new Date(edit.timeMillis).toISOString()}>${clock(edit.timeMillis)}</time>
         <span class="mark ${edit.word}">${edit.word}</span>
         ${pathText(edit.path, edit.guestName)}
         <span class="who">${author(edit)}</span>
       </a>
+      ${undoButton(edit.index)}
     </li>`;
 }
 

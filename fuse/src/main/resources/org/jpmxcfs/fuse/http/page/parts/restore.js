@@ -1,8 +1,9 @@
 /** Brings a file or directory back as it was, after showing exactly what that changes. */
-import { html, nothing, render } from '../lib/lit-html.js';
+import { html, nothing } from '../lib/lit-html.js';
 import { order } from '../api.js';
 import { counted } from '../text.js';
 import { pathText } from './changes.js';
+import { propose } from './dialog.js';
 import { diff } from './diff.js';
 import { report, tell } from './notice.js';
 
@@ -14,46 +15,40 @@ import { report, tell } from './notice.js';
  */
 export async function proposeRestore(path, at, when, areLinesHidden) {
   const wanted = { path, at: String(at) };
-  const dialog = document.createElement('dialog');
-  dialog.className = 'proposal';
-  dialog.setAttribute('aria-labelledby', 'proposal');
-  const leave = () => dialog.close(); // Back leads away from what it is about
-  addEventListener('hashchange', leave);
-  dialog.addEventListener('close', () => {
-    removeEventListener('hashchange', leave);
-    dialog.remove();
-  });
-  document.body.append(dialog);
   try {
     const proposal = await order('restore', { ...wanted, dryRun: true });
-    const carryOut = async event => {
-      event.target.disabled = true;
-      dialog.close();
-      try {
-        const { actions } = await order('restore', { ...wanted, plan: proposal.plan });
-        tell(`Brought back: ${counted(actions.length, 'change')} made.`);
-      } catch (problem) {
-        report(problem);
-      }
-    };
-    render(page({ path, when }, proposal, areLinesHidden, carryOut, () => dialog.close()), dialog);
-    dialog.showModal();
+    propose(close => page({ path, when }, proposal, areLinesHidden, () => carryOut(wanted, proposal.plan, close), close));
   } catch (problem) {
-    dialog.remove();
     report(problem);
   }
 }
 
-function page({ path, when }, { actions, kept }, areLinesHidden, carryOut, close) {
+async function carryOut(wanted, plan, close) {
+  close();
+  try {
+    const { actions, remarks } = await order('restore', { ...wanted, plan });
+    const failed = actions.filter(action => action.trouble);
+    if (failed.length) {
+      const made = counted(actions.length - failed.length, 'change');
+      tell(`Not brought back: ${failed.map(({ path, trouble }) => `${path}: ${trouble}`).join('; ')} (${made} made).`, 'bad');
+    } else {
+      tell([`Brought back: ${counted(actions.length, 'change')} made`, ...remarks].join('; ') + '.');
+    }
+  } catch (problem) {
+    report(problem);
+  }
+}
+
+function page({ path, when }, { actions, kept, notes }, areLinesHidden, confirm, close) {
   const troubles = actions.filter(action => action.trouble);
   const heading = actions.length ? `This makes ${counted(actions.length, 'change')}` : 'Nothing to do: it is like that now';
   return html`
     <h2 id="proposal">Bring back ${pathText(path)} as of ${when}</h2>
     <p>${heading}. Nothing is deleted${kept.length ? `; ${counted(kept.length, 'newer file')} stay as they are` : ''}.</p>
-    <div class="actions">${actions.map(action => step(action, areLinesHidden))}</div>
+    <div class="actions">${actions.map(action => step(action, areLinesHidden))}${notes.map(note => html`<p>Note: ${note}</p>`)}</div>
     <footer>
       <button @click=${close}>Cancel</button>
-      ${actions.length ? html`<button class="primary" autofocus ?disabled=${troubles.length > 0} @click=${carryOut}>Bring back</button>` : nothing}
+      ${actions.length ? html`<button class="primary" autofocus ?disabled=${troubles.length > 0} @click=${confirm}>Bring back</button>` : nothing}
     </footer>`;
 }
 

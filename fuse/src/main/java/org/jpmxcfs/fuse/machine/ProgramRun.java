@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.machine.systemd;
+package org.jpmxcfs.fuse.machine;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +13,12 @@ public record ProgramRun(int status, String text) {
     private static final long SECONDS_MAX = 120;
 
     /** Runs a program; it gets 120 s. */
-    static ProgramRun of(List<String> command) throws IOException {
+    public static ProgramRun of(List<String> command) throws IOException {
         return of(command, SECONDS_MAX);
     }
 
     /** Fails if there is no such program, or if it does not end in time. */
-    static ProgramRun of(List<String> command, long secondsMax) throws IOException {
+    public static ProgramRun of(List<String> command, long secondsMax) throws IOException {
         Path output = Files.createTempFile("jpmxcfs-run", ".out");
         try {
             Process process =

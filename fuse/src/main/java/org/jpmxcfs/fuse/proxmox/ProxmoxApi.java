@@ -1,0 +1,131 @@
+package org.jpmxcfs.fuse.proxmox;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.machine.ProgramRun;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * Proxmox's API on this node, through its tool {@code pvesh}, which forwards a request to the node
+ * of the guest. An instance serves one command: it keeps what it has learned. One thread.
+ */
+public final class ProxmoxApi {
+    private static final Path MOUNT_POINT = Path.of("/etc/pve");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path pvesh;
+    private final Map<String, Optional<JsonNode>> answers = new HashMap<>();
+
+    public ProxmoxApi(Path pvesh) {
+        this.pvesh = pvesh;
+    }
+
+    /** The API that works on the tree at a mount point; empty without Proxmox's tools. */
+    public static Optional<ProxmoxApi> of(Path mountPoint) {
+        if (!mountPoint.equals(MOUNT_POINT)) {
+            return Optional.empty();
+        }
+        String searched = System.getenv().getOrDefault("PATH", "") + ":/usr/bin";
+        return Stream.of(searched.split(File.pathSeparator, -1))
+                .map(directory -> Path.of(directory, "pvesh"))
+                .filter(program -> program.isAbsolute() && Files.isExecutable(program))
+                .findFirst()
+                .map(ProxmoxApi::new);
+    }
+
+    /** Whether a guest runs; empty if its node does not answer. */
+    public Optional<Boolean> isRunning(GuestPath guest) {
+        return get(route(guest) + "/status/current")
+                .map(status -> !status.path("status").asText().equals("stopped"));
+    }
+
+    /** Whether a storage answers on this node, and does not have the volume. */
+    public boolean isDestroyed(String node, String volume) {
+        String storage = volume.substring(0, volume.indexOf(':'));
+        return get("/nodes/%s/storage/%s/content".formatted(node, storage))
+                .filter(JsonNode::isArray)
+                .map(content -> !content.findValuesAsText("volid").contains(volume))
+                .orElse(false);
+    }
+
+    /**
+     * Changes settings of a guest. Locks, hotplug and pending changes are Proxmox's job.
+     *
+     * @param expected the content of its file; Proxmox refuses if that has changed
+     * @throws UserException with Proxmox's reason
+     */
+    public void update(GuestPath guest, byte[] expected, Map<String, String> parameters)
+            throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("set", route(guest) + "/config"));
+        arguments.add("--digest=" + digest(expected));
+        parameters.forEach((name, value) -> arguments.add("--" + name + "=" + value));
+        run(arguments);
+    }
+
+    /** The digest by which Proxmox recognizes a version of a file. */
+    public static String digest(byte[] content) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(content));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every Java has SHA-1", e);
+        }
+    }
+
+    private static String route(GuestPath guest) {
+        return "/nodes/%s/%s/%d".formatted(guest.node(), guest.type().label(), guest.id());
+    }
+
+    private Optional<JsonNode> get(String route) {
+        return answers.computeIfAbsent(route, this::ask);
+    }
+
+    private Optional<JsonNode> ask(String route) {
+        try {
+            List<String> lines = run(List.of("get", route, "--output-format=json"));
+            // Warnings come first.
+            return lines.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(JSON.readTree(lines.get(lines.size() - 1)));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private List<String> run(List<String> arguments) throws IOException {
+        ProgramRun run =
+                ProgramRun.of(
+                        Stream.concat(Stream.of(pvesh.toString()), arguments.stream()).toList());
+        List<String> lines = Names.toText(run.text()).lines().toList();
+        if (run.status() != 0) {
+            throw new UserException("Proxmox refuses: " + Printable.line(reason(lines)));
+        }
+        return lines;
+    }
+
+    /** The output without the echo of the request, and without the usage that may follow. */
+    private static String reason(List<String> lines) {
+        return String.join(
+                " ",
+                lines.stream()
+                        .takeWhile(line -> !line.startsWith("pvesh "))
+                        .filter(line -> !line.startsWith("update VM ") && !line.isBlank())
+                        .map(String::strip)
+                        .toList());
+    }
+}

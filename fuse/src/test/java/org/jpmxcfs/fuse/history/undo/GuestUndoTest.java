@@ -1,0 +1,239 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.RestorationPlan;
+import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an undo and a restoration know about guests. */
+class GuestUndoTest {
+    private static final String ON_A = "nodes/a/qemu-server/103.conf";
+    private static final String ON_B = "nodes/b/qemu-server/103.conf";
+    private static final String DISK = "nas:103/vm-103-disk-1.raw";
+
+    private UndoBench bench;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        bench = new UndoBench(directory);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        bench.close();
+    }
+
+    @Test
+    void shouldChangeTheGuestAndNotItsSnapshot() throws IOException {
+        String snapshot = "parent: s1\n\n[s1]\ncores: 2\nmemory: 512\nsnaptime: 1\n";
+        bench.save(ON_A, "cores: 2\nmemory: 4096\n");
+        long bad = bench.save(ON_A, "cores: 2\nmemory: 512\n");
+        long taken = bench.save(ON_A, "cores: 2\nmemory: 512\n" + snapshot);
+        bench.save(ON_A, "cores: 4\nmemory: 512\n" + snapshot);
+
+        bench.undo(bad);
+
+        assertEquals("cores: 4\nmemory: 4096\n" + snapshot, bench.text(ON_A));
+        assertContains("'qm delsnapshot 103 s1' removes it", bench.refusal(taken));
+    }
+
+    @Test
+    void shouldLeaveAGuestOnItsPresentNode() throws IOException {
+        long first = bench.save(ON_A, "cores: 2\n");
+        long bad = bench.save(ON_A, "cores: 9\n");
+        long migration = migrate();
+
+        assertContains("'qm migrate 103 a' moves it back", bench.refusal(migration));
+        bench.undo(bad);
+        assertEquals(Map.of(ON_B, "cores: 2\n"), bench.tree());
+        for (String path : List.of("", ON_A, ON_B, "nodes/a", "nodes/b")) {
+            bench.save(ON_B, "cores: 9\n");
+            restore(bench.restoration(path, first, true));
+            assertEquals(Map.of(ON_B, "cores: 2\n"), bench.tree(), path);
+        }
+    }
+
+    @Test
+    void shouldNeitherRemoveALockNorBringOneBack() throws IOException {
+        long locked = bench.save(ON_A, "cores: 2\nlock: backup\n");
+        bench.save(ON_A, "cores: 2\n");
+        long bad = bench.save(ON_A, "cores: 4\n");
+        bench.save(ON_A, "cores: 4\nlock: backup\n");
+
+        assertContains("vm 103 is locked (backup)", bench.refusal(bad));
+        RestorationPlan refused = bench.restoration(ON_A, locked, false);
+        assertContains("'qm unlock 103'", refused.carryOut(refused.actions().get(0)).orElse(""));
+        bench.save(ON_A, "cores: 4\n");
+        restore(bench.restoration(ON_A, locked, false));
+        assertEquals("cores: 2\n", bench.text(ON_A));
+    }
+
+    @Test
+    void shouldNotGiveANewGuestTheSettingsOfADestroyedOne() throws IOException {
+        long first = bench.save(ON_A, "cores: 2\nname: old\n");
+        long edit = bench.save(ON_A, "cores: 4\nname: old\n");
+        long destruction = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
+        bench.save(ON_B, "cores: 4\nname: new\n");
+
+        assertContains("vm 103 is another guest now", bench.refusal(edit));
+        assertContains("vm 103 is another guest now", bench.refusal(destruction));
+        RestorationPlan plan = bench.restoration("", first, false);
+        assertContains("is another guest now", plan.carryOut(plan.actions().get(0)).orElse(""));
+        assertEquals(Map.of(ON_B, "cores: 4\nname: new\n"), bench.tree());
+    }
+
+    @Test
+    void shouldBringADestroyedGuestBackWithAllThatBelongedToIt() throws IOException {
+        long edit = prepareGuestWithBelongings();
+        long destruction = destroyGuestWithBelongings();
+        bench.save("user.cfg", bench.text("user.cfg") + "group:ops:::\n");
+
+        UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(destruction)));
+
+        assertEquals(5, report.written().size(), report.toString());
+        assertContains("check that its disks exist", report.notes().toString());
+        assertEquals("cores: 4\nscsi1: " + DISK + "\n", bench.text(ON_A));
+        assertEquals("[OPTIONS]\nenable: 1\n", bench.text("firewall/103.fw"));
+        assertContains("vm: 103", bench.text("ha/resources.cfg"));
+        assertContains("vmid 100,103", bench.text("jobs.cfg"));
+        for (String line :
+                List.of("pool:web::103::", "acl:1:/vms/103:anna@pve:PVEVMUser:", "group:ops")) {
+            assertContains(line, bench.text("user.cfg"));
+        }
+        assertEquals(1, bench.newestWords().size(), bench.newestWords().toString());
+        bench.undo(edit);
+        assertContains("cores: 2", bench.text(ON_A));
+    }
+
+    @Test
+    void shouldWriteNoPartOfATaskIfOneIsRefused() throws IOException {
+        prepareGuestWithBelongings();
+        long destruction = destroyGuestWithBelongings();
+        bench.save("ha/resources.cfg", "vm: 103\n\tstate stopped\n");
+
+        assertContains("exists again", bench.refusal(destruction));
+    }
+
+    @Test
+    void shouldFinishAnUndoThatWasInterrupted() throws IOException {
+        prepareGuestWithBelongings();
+        Map<String, String> whole = bench.tree();
+        long destruction = destroyGuestWithBelongings();
+        RestorationPlan killed = bench.plan(undo -> undo.of(destruction)).files();
+        killed.actions().stream().skip(2).forEach(killed::carryOut);
+
+        UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(destruction)));
+
+        assertEquals(2, report.written().size(), report.toString());
+        assertEquals(whole, bench.tree());
+    }
+
+    @Test
+    void shouldAttachADetachedDiskAndDetachANewOne() throws IOException {
+        bench.save(ON_A, "cores: 2\n");
+        long added = bench.save(ON_A, "cores: 2\nscsi1: " + DISK + ",size=1G\n");
+        long detached = bench.save(ON_A, "cores: 2\nunused0: " + DISK + "\n");
+
+        bench.undo(detached);
+        assertEquals("cores: 2\nscsi1: " + DISK + ",size=1G\n", bench.text(ON_A));
+        bench.undo(added);
+        assertEquals("cores: 2\nunused0: " + DISK + "\n", bench.text(ON_A));
+    }
+
+    @Test
+    void shouldNeitherShrinkADiskNorAttachItTwice() throws IOException {
+        bench.save(ON_A, "scsi1: " + DISK + ",size=1G\n");
+        long resized = bench.save(ON_A, "scsi1: " + DISK + ",size=2G\n");
+        assertContains("a disk cannot shrink", bench.refusal(resized));
+
+        long detached = bench.save(ON_A, "unused0: " + DISK + "\n");
+        bench.save(ON_A, "virtio0: " + DISK + ",size=2G\n");
+        assertContains("has attached " + DISK + " elsewhere", bench.refusal(detached));
+    }
+
+    @Test
+    void shouldTakeBackAPendingChangeBeforeAndAfterARestart() throws IOException {
+        String pending = "memory: 4096\n\n[PENDING]\nmemory: 512\n";
+        bench.save(ON_A, "memory: 4096\n");
+        bench.undo(bench.save(ON_A, pending));
+        assertEquals("memory: 4096\n", bench.text(ON_A));
+
+        long bad = bench.save(ON_A, pending);
+        bench.task(
+                "anna@pve",
+                "qmstart 103",
+                files -> files.replace(ON_A, Names.toBytes("memory: 512\n")));
+        bench.undo(bad);
+        assertEquals("memory: 4096\n", bench.text(ON_A));
+    }
+
+    @Test
+    void shouldRepairAFileThatSomebodyHasBroken() throws IOException {
+        bench.save(ON_A, "cores: 2\nmemory: 512\n");
+
+        bench.undo(bench.save(ON_A, "cores: 2\nmemory 512\n"));
+        assertEquals("cores: 2\nmemory: 512\n", bench.text(ON_A));
+        bench.undo(bench.save(ON_A, "\0\0\0"));
+        assertEquals("cores: 2\nmemory: 512\n", bench.text(ON_A));
+    }
+
+    @Test
+    void shouldRemoveANewGuestOnlyWhileItIsUnchanged() throws IOException {
+        long creation = bench.save(ON_A, "cores: 2\n");
+        long edit = bench.save(ON_A, "cores: 4\n");
+        assertContains("was changed since it was created", bench.refusal(creation));
+
+        bench.undo(edit);
+        bench.undo(creation);
+
+        assertFalse(bench.tree().containsKey(ON_A));
+    }
+
+    private long migrate() throws IOException {
+        return bench.task("anna@pve", "qmigrate 103", files -> files.move(ON_A, ON_B));
+    }
+
+    private long prepareGuestWithBelongings() throws IOException {
+        bench.save("firewall/103.fw", "[OPTIONS]\nenable: 1\n");
+        bench.save("ha/resources.cfg", "vm: 103\n\tstate started\n");
+        bench.save("jobs.cfg", "vzdump: night\n\tschedule 21:00\n\tvmid 100,103\n");
+        bench.save(
+                "user.cfg",
+                "user:anna@pve:1:0::::::\npool:web::103::\nacl:1:/vms/103:anna@pve:PVEVMUser:\n");
+        bench.save(ON_A, "cores: 2\nscsi1: " + DISK + "\n");
+        return bench.save(ON_A, "cores: 4\nscsi1: " + DISK + "\n");
+    }
+
+    private long destroyGuestWithBelongings() throws IOException {
+        return bench.task(
+                "anna@pve",
+                "qmdestroy 103",
+                files -> {
+                    files.replace(ON_A, Names.toBytes("lock: destroyed\n"));
+                    files.replace(
+                            "user.cfg", Names.toBytes("user:anna@pve:1:0::::::\npool:web::::\n"));
+                    files.delete("firewall/103.fw");
+                    files.replace(
+                            "jobs.cfg",
+                            Names.toBytes("vzdump: night\n\tschedule 21:00\n\tvmid 100\n"));
+                    files.replace("ha/resources.cfg", new byte[0]);
+                    files.delete(ON_A);
+                });
+    }
+
+    private static void restore(RestorationPlan plan) {
+        assertFalse(plan.actions().isEmpty());
+        plan.actions().forEach(action -> assertEquals(Optional.empty(), plan.carryOut(action)));
+    }
+}

@@ -1,0 +1,250 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.Moment;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.RefusedException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes of files other than guests' configurations that are taken back. */
+class UndoTest {
+    private static final String FILE = "notes.txt";
+    private static final String LINES = "a\nb\nc\nd\ne\n";
+    private static final String STORAGES = "storage.cfg";
+    private static final String OPTIONS = "datacenter.cfg";
+
+    private UndoBench bench;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        bench = new UndoBench(directory);
+        bench.save(FILE, LINES);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        bench.close();
+    }
+
+    @Test
+    void shouldTakeBackOneChangeOfLinesAndKeepLaterOnes() throws IOException {
+        long bad = bench.save(FILE, "a\nBAD\nc\nd\ne\n");
+        bench.save(FILE, "a\nBAD\nc\nd\ne\nf\n");
+
+        bench.undo(bad);
+
+        assertEquals("a\nb\nc\nd\ne\nf\n", bench.text(FILE));
+    }
+
+    @Test
+    void shouldTakeBackADeletionAMoveAndACreation() throws IOException {
+        Map<String, String> before = bench.tree();
+
+        bench.undo(bench.task("anna@pve", "rm", files -> files.delete(FILE)));
+        assertEquals(before, bench.tree());
+        bench.undo(bench.task("anna@pve", "mv", files -> files.move(FILE, "other")));
+        assertEquals(before, bench.tree());
+        bench.undo(bench.save("created", "x"));
+        assertEquals(before, bench.tree());
+    }
+
+    @Test
+    void shouldNameTheLinesThatWereChangedAgainAndTheirAuthor() throws IOException {
+        long bad = bench.save(FILE, "a\nBAD\nc\nd\ne\n");
+        long worse = bench.save("ben@pve", FILE, "a\nworse\nc\nd\ne\n");
+
+        assertContains(
+                "in the same lines (worse), by ben@pve in change " + worse, bench.refusal(bad));
+    }
+
+    @Test
+    void shouldRefuseANumberThatIsNoChangeOfTheFile() throws IOException {
+        long other = bench.save("other", "x");
+
+        assertThrows(
+                RefusedException.class,
+                () -> bench.plan(undo -> undo.of(other, new Subject.OfPath(FILE))));
+    }
+
+    @Test
+    void shouldTakeBackAChangeOfAFileThatTheViewLeavesOut() throws IOException {
+        String state = "ha/manager_status";
+        long bad = bench.save(state, "bad");
+
+        bench.carryOut(bench.plan(undo -> undo.of(bad, new Subject.OfPath(state))));
+
+        assertFalse(bench.tree().containsKey(state));
+    }
+
+    @Test
+    void shouldMergeStoragesWhoseListsProxmoxHasReordered() throws IOException {
+        String form = "dir: one\n%s\tcontent %s\n\ndir: two\n\tcontent %s\n%s";
+        bench.save(STORAGES, form.formatted("", "images,iso", "backup,iso", ""));
+        long bad =
+                bench.save(STORAGES, form.formatted("\tdisable\n", "iso,images", "iso,backup", ""));
+        bench.save(
+                STORAGES,
+                form.formatted("\tdisable\n", "images,iso", "backup,iso", "\tshared 1\n"));
+
+        bench.undo(bad);
+
+        assertEquals(
+                form.formatted("", "images,iso", "backup,iso", "\tshared 1\n"),
+                bench.text(STORAGES));
+    }
+
+    @Test
+    void shouldNotDefineAStorageTwice() throws IOException {
+        bench.save(STORAGES, "dir: data\n\tpath /old\n\ndir: other\n\tpath /o\n");
+        long deletion = bench.save(STORAGES, "dir: other\n\tpath /o\n");
+        bench.save(STORAGES, "dir: other\n\tpath /o\n\ndir: data\n\tpath /new\n");
+
+        assertContains("storage data exists again", bench.refusal(deletion));
+    }
+
+    @Test
+    void shouldNotOpenAStorageToAllNodesByEmptyingItsList() throws IOException {
+        bench.save(STORAGES, "dir: data\n\tnodes a\n");
+        long added = bench.save(STORAGES, "dir: data\n\tnodes a,b\n");
+        bench.save(STORAGES, "dir: data\n\tnodes b\n");
+
+        assertContains("nodes of storage data was changed again", bench.refusal(added));
+    }
+
+    @Test
+    void shouldRemoveOneRuleOfAFirewallBelowANewerOne() throws IOException {
+        String path = "firewall/cluster.fw";
+        bench.save(path, "[RULES]\nIN ACCEPT -dport 22\n");
+        long bad = bench.save(path, "[RULES]\nIN DROP\nIN ACCEPT -dport 22\n");
+        bench.save(path, "[RULES]\nIN ACCEPT -dport 80\nIN DROP\nIN ACCEPT -dport 22\n");
+
+        bench.undo(bad);
+
+        assertEquals("[RULES]\nIN ACCEPT -dport 80\nIN ACCEPT -dport 22\n", bench.text(path));
+    }
+
+    @Test
+    void shouldKeepAValueThatSomebodyHasChosenAgain() throws IOException {
+        bench.save(OPTIONS, "keyboard: de\n");
+        long first = bench.save(OPTIONS, "keyboard: fr\n");
+        bench.save(OPTIONS, "keyboard: it\n");
+        long again = bench.save("ben@pve", OPTIONS, "keyboard: fr\n");
+
+        assertContains("was set again, by ben@pve in change " + again, bench.refusal(first));
+    }
+
+    @Test
+    void shouldUndoOneChangeAfterAnotherAndAnUndo() throws IOException {
+        bench.save(OPTIONS, "keyboard: de\n");
+        long first = bench.save(OPTIONS, "keyboard: fr\n");
+        long second = bench.save(OPTIONS, "keyboard: it\n");
+
+        bench.undo(second);
+        long undo = bench.undo(first);
+
+        assertEquals("keyboard: de\n", bench.text(OPTIONS));
+        assertEquals(
+                List.of("datacenter: undo of " + first + ": keyboard fr -> de"),
+                bench.newestWords());
+        assertTrue(bench.plan(planner -> planner.of(first)).isEmpty());
+        bench.undo(undo);
+        assertEquals("keyboard: fr\n", bench.text(OPTIONS));
+    }
+
+    @Test
+    void shouldUndoAllOfOneUserAndListWhatItCannot() throws IOException {
+        String agent = "ci@pve!agent";
+        long start = bench.save(OPTIONS, "keyboard: de\nlanguage: de\n");
+        bench.save(agent, OPTIONS, "keyboard: fr\nlanguage: de\n");
+        bench.save(agent, OPTIONS, "keyboard: it\nlanguage: de\n");
+        long overtaken = bench.save(agent, OPTIONS, "keyboard: it\nlanguage: fr\n");
+        bench.save("ben@pve", OPTIONS, "keyboard: it\nlanguage: en\n");
+        bench.save(agent, STORAGES, "dir: junk\n\tpath /junk\n");
+        ChangeFilter filter =
+                new ChangeFilter(
+                        Optional.of(Moment.after(start)),
+                        Optional.empty(),
+                        Optional.of(agent),
+                        path -> true);
+
+        UndoReport report = bench.carryOut(bench.plan(undo -> undo.ofAll(filter)));
+
+        assertEquals("keyboard: de\nlanguage: en\n", bench.text(OPTIONS));
+        assertFalse(bench.tree().containsKey(STORAGES));
+        assertEquals(
+                List.of(overtaken),
+                report.skipped().stream().map(UndoReport.Listed::number).toList());
+        UndoPlan again = bench.plan(undo -> undo.ofAll(filter));
+        assertTrue(again.isEmpty());
+        assertEquals(
+                List.of(overtaken),
+                again.skipped().stream().map(one -> one.change().number()).toList());
+    }
+
+    @Test
+    void shouldWriteNothingOverAChangeSinceThePreview() throws IOException {
+        long bad =
+                bench.task(
+                        "anna@pve",
+                        "edit",
+                        files -> {
+                            files.replace(FILE, Names.toBytes("bad\n"));
+                            files.replace(OPTIONS, Names.toBytes("keyboard: fr\n"));
+                        });
+        UndoPlan plan = bench.plan(undo -> undo.of(bad));
+        bench.save(FILE, "newer\n");
+        Map<String, String> before = bench.tree();
+
+        UndoReport report = bench.carryOut(plan);
+
+        assertContains(FILE + " was changed a moment ago", report.trouble());
+        assertEquals(before, bench.tree());
+    }
+
+    @Test
+    void shouldWriteNothingWhileProxmoxHoldsTheLockOfAFile() throws IOException {
+        bench.save(STORAGES, "dir: data\n\tpath /old\n");
+        long bad = bench.save(STORAGES, "dir: data\n\tpath /new\n");
+        bench.files().makeDirectory("priv/lock/file-storage_cfg");
+
+        UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(bad)));
+
+        assertContains("holds priv/lock/file-storage_cfg", report.trouble());
+        assertEquals("dir: data\n\tpath /new\n", bench.text(STORAGES));
+    }
+
+    @Test
+    void shouldShowNoSecretInAPreviewOrARefusal() throws IOException {
+        String path = "priv/token.cfg";
+        bench.save("domains.cfg", "openid: sso\n\tclient-key made-up-1\n");
+        long key = bench.save("domains.cfg", "openid: sso\n\tclient-key made-up-2\n");
+        bench.save(path, "made-up-3\n");
+        long token = bench.save(path, "made-up-4\n");
+
+        String shown =
+                UndoReport.preview(bench.plan(undo -> undo.of(key))).toString()
+                        + UndoReport.preview(bench.plan(undo -> undo.of(token)));
+        bench.save(path, "made-up-5\n");
+
+        assertContains("client-key changed", shown);
+        assertFalse((shown + bench.refusal(token)).contains("made-up"), shown);
+    }
+
+    static void assertContains(String part, String text) {
+        assertTrue(text != null && text.contains(part), text);
+    }
+}
