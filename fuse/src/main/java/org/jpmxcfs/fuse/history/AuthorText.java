@@ -20,7 +20,7 @@ public final class AuthorText {
     /** A user of Proxmox alone, and one of this machine with the program: {@code anna (vim)}. */
     public String forPeople(Author by) {
         String user = user(by);
-        boolean isTask = by.program().startsWith("task ") && !by.apiRequest().isEmpty();
+        boolean isTask = by.isTask() && !by.apiRequest().isEmpty();
         String program = isTask ? by.apiRequest().split(" ", 2)[0] : by.program();
         return user.equals(localUser(by)) ? user + " (" + Printable.name(program) + ")" : user;
     }

@@ -3,7 +3,7 @@ package org.jpmxcfs.fuse.history.view;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,9 +28,6 @@ final class ChangeGrouping {
     static final int OPEN_MAX = 1 << 10;
 
     private static final long TASK_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
-
-    /** What the kernel keeps of the title of a task's process. */
-    private static final String TASK_PROGRAM = "task UPID:";
 
     /** Each run of these programs is one action. */
     private static final Set<String> COMMANDS =
@@ -61,7 +58,7 @@ final class ChangeGrouping {
 
     private record Task(int origin, String user, String task) {}
 
-    private final Set<OpenChange> open = new LinkedHashSet<>(); // by their last steps
+    private final Map<Long, OpenChange> open = new LinkedHashMap<>(); // ordered by their last steps
     private final Map<String, OpenChange> byPath = new HashMap<>();
     private final Map<Process, OpenChange> byProcess = new HashMap<>();
     private final Map<Task, OpenChange> byTask = new HashMap<>();
@@ -82,8 +79,8 @@ final class ChangeGrouping {
 
     /** Notes that a change has the newest step, which touched these paths. */
     void add(OpenChange change, Collection<String> paths) {
-        open.remove(change);
-        open.add(change);
+        open.remove(change.id);
+        open.put(change.id, change);
         paths.forEach(path -> byPath.put(path, change));
         byProcess.put(new Process(change.origin, change.by.pid()), change);
         if (!change.by.apiRequest().isEmpty()) {
@@ -91,19 +88,33 @@ final class ChangeGrouping {
                     new Task(change.origin, change.by.apiUser(), change.by.apiRequest()), change);
         }
         if (open.size() > OPEN_MAX) {
-            OpenChange oldest = open.iterator().next();
-            open.remove(oldest);
+            OpenChange oldest = open.values().iterator().next();
+            open.remove(oldest.id);
             oldest.paths.keySet().forEach(path -> byPath.remove(path, oldest));
         }
         // A change may be there under the authors of several steps, so these are swept.
         if (byProcess.size() + byTask.size() > 8 * OPEN_MAX) {
-            byProcess.values().retainAll(open);
-            byTask.values().retainAll(open);
+            byProcess.values().removeIf(old -> !open.containsKey(old.id));
+            byTask.values().removeIf(old -> !open.containsKey(old.id));
         }
     }
 
+    Optional<OpenChange> find(long id) {
+        return Optional.ofNullable(open.get(id));
+    }
+
+    /** Makes a change the continuation of an earlier one. */
+    void join(OpenChange first, OpenChange next) {
+        first.number = next.number;
+        first.timeMillis = next.timeMillis;
+        first.paths.putAll(next.paths);
+        open.remove(next.id);
+        next.paths.keySet().forEach(path -> byPath.replace(path, next, first));
+        byProcess.replace(new Process(next.origin, next.by.pid()), next, first);
+    }
+
     private boolean mayContinue(OpenChange change, Step step) {
-        return open.contains(change)
+        return open.containsKey(change.id)
                 && !change.isTakeover
                 && step.takeover().isEmpty()
                 && change.origin == step.entry().origin()
@@ -126,12 +137,12 @@ final class ChangeGrouping {
                 first.apiUser().equals(next.apiUser())
                         && change.requestHash == next.apiRequest().hashCode();
         boolean isTask = !first.apiRequest().isEmpty();
-        if (isSameRequest && isSameProcess && (isTask || isTaskProcess(first))) {
+        if (isSameRequest && isSameProcess && (isTask || first.isTask())) {
             return true;
         }
         if (isSameRequest && isSoon) {
             // Two processes with the title of a task are two tasks; others are children of one.
-            boolean isOfTask = isTask && !(isTaskProcess(first) && isTaskProcess(next));
+            boolean isOfTask = isTask && !(first.isTask() && next.isTask());
             boolean isOneAction = change.requestHash != 0 || isCommand(first);
             if (isOfTask || (isSameProcess && isOneAction)) {
                 return true;
@@ -171,15 +182,9 @@ final class ChangeGrouping {
                 || program.startsWith("token:");
     }
 
-    private static boolean isTaskProcess(Author by) {
-        return by.program().startsWith(TASK_PROGRAM);
-    }
-
     /** Whether a program may need several processes and steps for one save, as a shell does. */
     private static boolean isByHand(Author by) {
-        boolean isWorker =
-                by.program().startsWith("pvedaemon") || by.program().startsWith("pveproxy");
-        return !isWorker && !isTaskProcess(by) && !isCommand(by);
+        return !by.isApiWorker() && !by.isTask() && !isCommand(by);
     }
 
     private static boolean destroysGuest(FileStep file) {

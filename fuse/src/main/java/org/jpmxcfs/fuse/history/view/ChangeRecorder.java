@@ -66,6 +66,10 @@ final class ChangeRecorder {
         return change;
     }
 
+    LateAuthors lateAuthors() {
+        return new LateAuthors(database, ids, grouping);
+    }
+
     /** Records the state that the journal begins with. */
     void recordBase(List<FileStep> files, long index) throws IOException {
         objects.record(files, new Cause(index, Optional.empty()));
@@ -99,7 +103,7 @@ final class ChangeRecorder {
                 step.takeover().orElse(null));
         database.run("INSERT INTO steps VALUES (?, ?)", entry.index(), change.id);
         for (FileStep file : step.files()) {
-            if (file.isOpaque() && !file.isTouch() && change.opaquePaths.add(file.path())) {
+            if (file.isOpaque() && !file.isUnchanged() && change.opaquePaths.add(file.path())) {
                 unlist(change, file.path());
             }
         }

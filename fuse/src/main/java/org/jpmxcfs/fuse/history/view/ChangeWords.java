@@ -91,6 +91,7 @@ public final class ChangeWords {
         List<Item> items = items(change);
         Optional<Item> owner = owner(items);
         Set<String> belongings = new LinkedHashSet<>();
+        boolean hasObjects = items.stream().anyMatch(item -> !item.sections().isEmpty());
         List<Item> told = new ArrayList<>();
         for (Item item : items) {
             if (owner.isPresent() && isOwnedBy(item, owner.get())) {
@@ -99,7 +100,7 @@ public final class ChangeWords {
                     && isSecretFile(item)
                     && change.head().takeover().isEmpty()) {
                 belongings.add("secret");
-            } else {
+            } else if (withQuiet || !hasObjects || !isBlank(item)) {
                 told.add(item);
             }
         }
@@ -181,8 +182,17 @@ public final class ChangeWords {
                         .allMatch(section -> Belongings.belongsTo(owner.key(), section));
     }
 
+    /** Whether it is a file that Proxmox creates, without anything in it, when it looks into it. */
+    private static boolean isBlank(Item item) {
+        ChangedFile file = item.file();
+        boolean isEmpty = ObjectFile.hasObjects(file.path()) && !file.hasOtherLines();
+        return item.sections().isEmpty()
+                && file.pathBefore().isEmpty()
+                && (isEmpty || file.path().equals("vzdump.cron"));
+    }
+
     private static boolean isSecretFile(Item item) {
-        return TreePaths.isPrivate(item.file().path());
+        return TreePaths.isPrivate(item.file().path()) && item.file().hasOtherLines();
     }
 
     private static List<String> words(ChangeHead head, Item item) {

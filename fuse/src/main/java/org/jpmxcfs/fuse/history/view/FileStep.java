@@ -7,10 +7,11 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
  * What one entry did to one path.
  *
  * @param source the path that it was renamed from
- * @param isTouch whether only its time was set
+ * @param isUnchanged whether its content is known to be the same: only its time was set, or it was
+ *     saved as it was
  */
 record FileStep(
-        String path, Version before, Version after, Optional<String> source, boolean isTouch) {
+        String path, Version before, Version after, Optional<String> source, boolean isUnchanged) {
     /** A path at one moment. Its objects are empty if it is only lines, or cannot be read. */
     record Version(PathState state, Optional<ObjectFile> objects) {}
 
@@ -23,7 +24,7 @@ record FileStep(
     /** Whether something changed that is no setting. */
     boolean hasOtherLines() {
         if (before.objects().isEmpty() || after.objects().isEmpty()) {
-            return !isTouch;
+            return !isUnchanged;
         }
         return !before.objects().get().otherLines().equals(after.objects().get().otherLines());
     }

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.view;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -62,7 +64,8 @@ final class StepReader {
             return applyTakeover(entry);
         }
         Map<String, Found> before = new HashMap<>();
-        for (String path : Replayer.pathsOf(entry, tree)) {
+        List<String> paths = Replayer.pathsOf(entry, tree);
+        for (String path : paths) {
             if (HistoryView.covers(path)) {
                 before.put(path, find(path));
             }
@@ -71,6 +74,7 @@ final class StepReader {
             replayer.apply(entry);
             return Optional.empty();
         }
+        boolean isSavedAsItWas = paths.size() == 2 && haveOneContent(paths.get(0), paths.get(1));
         PathChange change = replayer.change(entry);
         if (change == null) {
             return Optional.empty();
@@ -89,10 +93,25 @@ final class StepReader {
                             before.get(place).read(place),
                             find(place).read(place),
                             isMoved ? Optional.of(change.path()) : Optional.empty(),
-                            change.kind() == PathChange.Kind.SET_MTIME));
+                            isSavedAsItWas || change.kind() == PathChange.Kind.SET_MTIME));
         }
         Entry attributed = UndoNote.attribute(entry, place, tree);
         return Optional.of(new Step(attributed, files, Optional.empty()));
+    }
+
+    /** Proxmox saves files such as {@code vzdump.cron} also when it has changed nothing in them. */
+    private boolean haveOneContent(String path, String other) throws IOException {
+        Attributes one = tree.find(path);
+        Attributes two = tree.find(other);
+        if (one == null
+                || two == null
+                || one.isDirectory()
+                || two.isDirectory()
+                || one.size() != two.size()) {
+            return false;
+        }
+        byte[] content = content(one).toBytes();
+        return Arrays.equals(content, content(two).toBytes()) && !RemovedContent.isIn(content);
     }
 
     private Optional<Step> applyTakeover(Entry entry) throws IOException {
@@ -136,12 +155,14 @@ final class StepReader {
         if (node.isDirectory()) {
             return new Found(PathState.DIRECTORY, Optional.empty());
         }
+        return new Found(
+                PathState.FILE,
+                ObjectFile.hasObjects(path) ? Optional.of(content(node)) : Optional.empty());
+    }
+
+    private Content content(Attributes file) throws IOException {
         try {
-            return new Found(
-                    PathState.FILE,
-                    ObjectFile.hasObjects(path)
-                            ? Optional.of(tree.content(node.inode()))
-                            : Optional.empty());
+            return tree.content(file.inode());
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

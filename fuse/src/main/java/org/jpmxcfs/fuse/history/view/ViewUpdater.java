@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,6 +19,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
@@ -209,6 +211,10 @@ final class ViewUpdater implements AutoCloseable {
                     beginWriting();
                     recorder.record(step.get());
                 }
+                Optional<LateAuthor> late = LateAuthor.of(entry);
+                if (late.isPresent()) {
+                    record(late.get());
+                }
             } while (position() < last && !isEnough.getAsBoolean());
             place = reader.position();
         }
@@ -219,6 +225,15 @@ final class ViewUpdater implements AutoCloseable {
             if (position() == last) {
                 recorder.rest();
             }
+        }
+    }
+
+    private void record(LateAuthor late) throws IOException {
+        LateAuthors authors = recorder.lateAuthors();
+        List<ChangeHead> named = authors.namedBy(late);
+        if (!named.isEmpty()) {
+            beginWriting();
+            authors.record(late, named);
         }
     }
 

@@ -21,6 +21,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.TreeDifference;
@@ -148,6 +149,12 @@ public final class ClusterStory implements AutoCloseable {
             unseen.add(mutation);
         }
         return this;
+    }
+
+    /** The log of pveproxy names the user of some entries of the worker. */
+    ClusterStory name(long first, long last, String user) throws IOException {
+        Author named = worker(user, "PUT /request/" + last);
+        return by(named).add(LateAuthor.message(first, last, "node1", named));
     }
 
     /** What follows happens on other nodes, until {@link #takeOver}. */

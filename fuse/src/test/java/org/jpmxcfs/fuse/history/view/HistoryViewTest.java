@@ -179,6 +179,40 @@ class HistoryViewTest {
     }
 
     @Test
+    void shouldJoinTheSavesOfARequestOnceItsUserIsKnown() throws IOException {
+        story.later(worker("", ""))
+                .save("priv/shadow.cfg", "")
+                .edit("user.cfg", "acl:1:/vms/103:ann@pve:A:\n", "");
+        long firstNumber = story.lastIndex();
+        story.edit("user.cfg", "user:ann@pve:1:0:\n", "");
+        long last = story.lastIndex();
+        story.edit("storage.cfg", "/a", "/b");
+        assertEquals(4, told().lines().count());
+
+        story.name(start + 1, last, "ben@pve").name(last + 1, last + 3, "cy@pve");
+
+        assertEquals(
+                "ben@pve | user ann@pve: removed, with secret, permission\ncy@pve | storage local: path /a -> /b\n",
+                told());
+        try (HistoryView view = story.view()) {
+            assertEquals(last, view.change(firstNumber).orElseThrow().head().number());
+        }
+    }
+
+    @Test
+    void shouldNotMentionFilesThatProxmoxSavesWithoutChangingThem() throws IOException {
+        story.later(story.task("ann@pve", "qmdestroy 104"))
+                .save("replication.cfg", "")
+                .save("vzdump.cron", "# generated\n")
+                .delete(vm("node2", 104));
+        story.later(worker("ann@pve", "PUT /cluster/backup/nightly"))
+                .save("vzdump.cron", "# generated\n")
+                .edit("jobs.cfg", ",104", "");
+
+        assertEquals("ann@pve | vm 104 web: destroyed\nann@pve | job nightly: vmid -104\n", told());
+    }
+
+    @Test
     void shouldShowLocksOnlyIfAskedTo() throws IOException {
         story.later(VIM).edit(DB, "memory", "lock: backup\nmemory");
         story.later(VIM).edit(DB, "lock: backup\n", "");

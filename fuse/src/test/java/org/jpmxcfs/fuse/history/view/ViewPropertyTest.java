@@ -71,9 +71,10 @@ class ViewPropertyTest {
 
     private void act() throws IOException {
         story.after(random.nextBoolean() ? 0 : random.nextInt(5_000));
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(8)) {
             case 0 -> story.by(ClusterStory.VIM);
-            case 1 -> story.by(ClusterStory.worker("", ""));
+            case 1, 4 -> story.by(ClusterStory.worker("", ""));
+            case 5 -> story.name(Math.max(1, story.lastIndex() - 40), story.lastIndex(), "ben@pve");
             case 2 -> story.by(story.task("ann@pve", "qmsnapshot 103"));
             case 3 -> story.by(Author.UNKNOWN);
             default -> story.save("ha/manager_status", "{}"); // the same author goes on
