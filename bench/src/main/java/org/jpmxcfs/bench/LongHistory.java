@@ -36,8 +36,9 @@ import picocli.CommandLine.Parameters;
             "  jpmxcfs mount /mnt --data-dir=/var/tmp/year --local --foreground"
         })
 public final class LongHistory implements Callable<Integer> {
+    public static final int FIRST_GUEST = 100;
+
     private static final int NODES = 16;
-    private static final int FIRST_GUEST = 100;
     private static final int USERS = 10;
     private static final int SERVICE = 900; // its process id
 
@@ -56,6 +57,28 @@ public final class LongHistory implements Callable<Integer> {
     /** What each change of a guest replaces, which does not compress: 1,200 characters. */
     private static final int RANDOM_BYTES = 900;
 
+    /** A usual guest. Its arguments are its number, its id, and the settings that change. */
+    private static final String GUEST =
+            """
+            agent: 1
+            boot: order=scsi0;net0
+            cores: %3$d
+            cpu: x86-64-v2-AES
+            ide2: none,media=cdrom
+            memory: %4$d
+            name: guest-%1$d
+            net0: virtio=BC:24:11:00:%7$s,bridge=vmbr0,firewall=1,tag=%5$d
+            numa: 0
+            onboot: 1
+            ostype: l26
+            scsi0: ceph:vm-%2$d-disk-0,iothread=1,size=32G
+            scsi1: ceph:vm-%2$d-disk-1,iothread=1,size=%6$dG
+            scsihw: virtio-scsi-single
+            smbios1: uuid=5c1a0f3e-7d42-4b8a-9e61-%2$012d
+            sockets: 1
+            vmgenid: 0b9d6c74-21ef-4a35-8c07-%2$012d
+            """;
+
     @Parameters(paramLabel = "DIR", description = "The data directory; must not exist.")
     private Path directory;
 
@@ -65,6 +88,12 @@ public final class LongHistory implements Callable<Integer> {
     @Option(names = "--guests", description = "Guests (default: 10000).")
     private int guests = 10_000;
 
+    @Option(
+            names = "--settings",
+            description = "Change one of four usual settings of a guest, in place of a random key.")
+    private boolean isBySettings;
+
+    private int[][] settings; // of each guest, those that change
     private final Random random = new Random(20_251_122);
     private ChronicleJournal journal;
     private long timeMillis;
@@ -76,6 +105,7 @@ public final class LongHistory implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Files.createDirectory(directory);
+        settings = new int[guests][4];
         Path base = directory.resolve("base.db");
         long length = Duration.ofDays(365).toMillis();
         long start = System.currentTimeMillis() - length;
@@ -143,6 +173,20 @@ public final class LongHistory implements Callable<Integer> {
     }
 
     private byte[] config(int guest) {
+        if (isBySettings) {
+            int[] own = settings[guest];
+            own[random.nextInt(own.length)]++;
+            String mac = "%02X:%02X".formatted(guest >> 8 & 0xff, guest & 0xff);
+            return GUEST.formatted(
+                            guest,
+                            FIRST_GUEST + guest,
+                            1 + own[0],
+                            1_024 * (1 + own[1]),
+                            1 + own[2],
+                            8 + own[3],
+                            mac)
+                    .getBytes(StandardCharsets.US_ASCII);
+        }
         byte[] key = new byte[RANDOM_BYTES];
         random.nextBytes(key);
         return "cores: %d\nmemory: 4096\nname: guest-%d\nsshkeys: %s\n"
