@@ -1,0 +1,90 @@
+package org.jpmxcfs.fuse.it.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The form of the documents; {@link ManualIT} runs their examples. */
+class PagesTest {
+    private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
+    private static final Pattern SCAFFOLDING = Pattern.compile("\\bPATH=|\\bsleep \\d");
+
+    static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>(Pages.manual());
+        pages.add(Pages.README);
+        pages.add(Pages.README.resolveSibling("CONTRIBUTING.md"));
+        return pages;
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void shouldFitATerminal(Path page) throws IOException {
+        List<String> tooLong =
+                Files.readAllLines(page).stream()
+                        .filter(line -> line.length() > Pages.WIDTH)
+                        .toList();
+
+        assertEquals(List.of(), tooLong, page + ": break these lines, or make the table a list");
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void shouldLinkToFilesAndHeadingsThatExist(Path page) throws IOException {
+        List<String> dead = new ArrayList<>();
+        for (String link : links(page)) {
+            String[] parts = link.split("#", 2);
+            Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+            if (!Files.exists(target)
+                    || (parts.length == 2 && !anchors(target).contains(parts[1]))) {
+                dead.add(link);
+            }
+        }
+
+        assertEquals(List.of(), dead, page.toString());
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void shouldKeepTheScaffoldingOfTestsOutOfExamples(Path page) throws IOException {
+        List<String> commands =
+                Example.allOf(Files.readAllLines(page)).stream()
+                        .map(Example::command)
+                        .filter(SCAFFOLDING.asPredicate())
+                        .toList();
+
+        assertEquals(List.of(), commands, page + ": move this into the preparation of the page");
+    }
+
+    @Test
+    void shouldListEveryPageInTheReadme() throws IOException {
+        List<Path> unlisted = new ArrayList<>(Pages.manual());
+        assertFalse(unlisted.isEmpty());
+
+        links(Pages.README).forEach(link -> unlisted.remove(Pages.README.resolveSibling(link)));
+
+        assertEquals(List.of(), unlisted);
+    }
+
+    private static List<String> links(Path page) throws IOException {
+        return LINK.matcher(Files.readString(page)).results().map(link -> link.group(1)).toList();
+    }
+
+    /** The anchors that GitHub makes of the headings. */
+    private static List<String> anchors(Path page) throws IOException {
+        return Files.readAllLines(page).stream()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> line.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", ""))
+                .map(words -> words.strip().replace(' ', '-'))
+                .toList();
+    }
+}
