@@ -62,7 +62,7 @@ final class CommitGraph {
                         "--ignore-missing",
                         "--stdin");
         CommitGraph graph = new CommitGraph();
-        for (String text : git.require(Git.lines(tips), words).text().split("\0")) {
+        for (String text : git.require(Git.lines(tips), words).text().split("\0", 0)) {
             if (!text.isEmpty()) {
                 graph.add(text.split("\n", 7));
             }

@@ -34,6 +34,7 @@ record Git(Path directory, Map<String, String> environment) {
     /** {@code git merge-file} exits with the number of conflicts, up to this one. */
     private static final int CONFLICTS_MAX = 127;
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Answer(int status, byte[] output) {
         boolean isSuccess() {
             return status == 0;
@@ -45,6 +46,7 @@ record Git(Path directory, Map<String, String> environment) {
     }
 
     /** The result of a three-way merge; with conflict markers unless it is clean. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Merged(byte[] content, boolean isClean) {}
 
     /** Writes the input of {@code git fast-import}. */

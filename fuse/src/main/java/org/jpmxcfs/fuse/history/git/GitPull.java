@@ -34,6 +34,7 @@ public final class GitPull {
     private final Consumer<String> output;
 
     /** An uncommitted version of a file, and what it has in common with the tree. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record WorkingFile(byte[] common, byte[] content) {}
 
     private GitPull(Git git, Consumer<String> output) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jpmxcfs.fuse.history.EditContents;
 import org.jpmxcfs.fuse.history.FileDifference;
@@ -26,7 +25,7 @@ public final class ChangeContents {
             BiConsumer<Change, FileDifference> out)
             throws IOException {
         List<PathChange> edits = new ArrayList<>();
-        Map<PathChange, Change> parts = new IdentityHashMap<>();
+        IdentityHashMap<PathChange, Change> parts = new IdentityHashMap<>();
         for (Change change : changes) {
             for (ChangedFile file : change.files()) {
                 PathChange edit = editOf(change.head(), file);

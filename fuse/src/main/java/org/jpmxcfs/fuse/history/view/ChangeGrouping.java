@@ -54,13 +54,13 @@ final class ChangeGrouping {
                     "destroyed",
                     "disk");
 
-    private record Process(int origin, int pid) {}
+    private record ProcessId(int origin, int pid) {}
 
     private record Task(int origin, String user, String task) {}
 
     private final Map<Long, OpenChange> open = new LinkedHashMap<>(); // ordered by their last steps
     private final Map<String, OpenChange> byPath = new HashMap<>();
-    private final Map<Process, OpenChange> byProcess = new HashMap<>();
+    private final Map<ProcessId, OpenChange> byProcess = new HashMap<>();
     private final Map<Task, OpenChange> byTask = new HashMap<>();
 
     /** The change that a step continues, if there is one. */
@@ -68,7 +68,7 @@ final class ChangeGrouping {
         Author by = step.entry().by();
         int origin = step.entry().origin();
         List<OpenChange> candidates = new ArrayList<>();
-        candidates.add(byProcess.get(new Process(origin, by.pid())));
+        candidates.add(byProcess.get(new ProcessId(origin, by.pid())));
         candidates.add(byTask.get(new Task(origin, by.apiUser(), by.apiRequest())));
         step.files().forEach(file -> candidates.add(byPath.get(file.path())));
         return candidates.stream()
@@ -82,7 +82,7 @@ final class ChangeGrouping {
         open.remove(change.id);
         open.put(change.id, change);
         paths.forEach(path -> byPath.put(path, change));
-        byProcess.put(new Process(change.origin, change.by.pid()), change);
+        byProcess.put(new ProcessId(change.origin, change.by.pid()), change);
         if (!change.by.apiRequest().isEmpty()) {
             byTask.put(
                     new Task(change.origin, change.by.apiUser(), change.by.apiRequest()), change);

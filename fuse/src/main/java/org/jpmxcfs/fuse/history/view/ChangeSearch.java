@@ -260,7 +260,7 @@ final class ChangeSearch {
             return query.withQuiet()
                     && change.head().takeover().isPresent()
                     && !query.isBySetting()
-                    && query.subject().equals(Subject.EVERYTHING);
+                    && query.subject().equals(Subject.OfPath.EVERYTHING);
         }
         return query.withQuiet() || query.isBySetting() || !ChangeWords.of(change).isEmpty();
     }

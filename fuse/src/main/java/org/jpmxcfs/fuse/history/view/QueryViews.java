@@ -115,7 +115,7 @@ public final class QueryViews {
                 texts -> MAC.matcher(texts.get(0)).results().findFirst().map(mac -> mac.group()));
         String at = Long.toString(index.orElse(ViewSchema.OPEN - 1));
         for (String one :
-                SETTING.matcher(VIEWS).replaceAll(VALUE).replace(":at", at).split(";\n")) {
+                SETTING.matcher(VIEWS).replaceAll(VALUE).replace(":at", at).split(";\n", 0)) {
             view.database().runOnce("DROP VIEW IF EXISTS temp." + one.split(" ", 2)[0]);
             view.database().runOnce("CREATE TEMP VIEW " + one);
         }

@@ -7,7 +7,6 @@ import org.jpmxcfs.log.util.UserException;
 
 /** What a command is about: a path, or a guest. {@link GuestFinder#subject} finds it. */
 public sealed interface Subject {
-    Subject EVERYTHING = new OfPath("");
 
     /** Its present or last path in the tree; empty for the whole tree. */
     String path();
@@ -22,6 +21,8 @@ public sealed interface Subject {
 
     /** A file, also under its former names, or all below a directory. */
     record OfPath(String path) implements Subject {
+        public static final Subject EVERYTHING = new OfPath("");
+
         @Override
         public String pathIn(PastState then) throws IOException {
             return then.nameOf(path);

@@ -88,7 +88,7 @@ final class ViewSchema {
     private ViewSchema() {}
 
     static void create(DerivedDatabase database) throws IOException {
-        for (String statement : TABLES.split(";\n")) {
+        for (String statement : TABLES.split(";\n", 0)) {
             database.runOnce(statement);
         }
         database.runOnce("PRAGMA user_version=" + FORMAT);

@@ -331,7 +331,7 @@ class PullAndApplyTest {
 
         assertEquals(
                 List.of(GUEST, "replication.cfg"),
-                clone.notes.stream().map(note -> note.split(" is edited")[0]).toList());
+                clone.notes.stream().map(note -> note.split(" is edited", 2)[0]).toList());
         assertRefused("never applied", () -> clone.apply("replication.cfg"));
         assertEquals(Set.of(GUEST), clone.apply(GUEST));
     }

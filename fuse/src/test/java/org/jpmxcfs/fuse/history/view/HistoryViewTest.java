@@ -220,7 +220,9 @@ class HistoryViewTest {
         assertEquals("", told());
         assertEquals(
                 "vim | vm 103 db: lock set to backup\nvim | vm 103 db: lock removed (was backup)\n",
-                told(new ChangeQuery(Subject.EVERYTHING, sinceStart(), none(), none(), true)));
+                told(
+                        new ChangeQuery(
+                                Subject.OfPath.EVERYTHING, sinceStart(), none(), none(), true)));
     }
 
     @Test
@@ -346,7 +348,7 @@ class HistoryViewTest {
                 """,
                 told(
                         new ChangeQuery(
-                                Subject.EVERYTHING,
+                                Subject.OfPath.EVERYTHING,
                                 ChangeFilter.ALL,
                                 none(),
                                 Optional.of("103-DISK-1"),
@@ -355,7 +357,7 @@ class HistoryViewTest {
                 "vim | vm 103 db: memory 4096 -> 1\n",
                 told(
                         new ChangeQuery(
-                                Subject.EVERYTHING,
+                                Subject.OfPath.EVERYTHING,
                                 sinceStart(),
                                 Optional.of("mem*"),
                                 none(),
@@ -399,7 +401,7 @@ class HistoryViewTest {
     }
 
     private String told() throws IOException {
-        return told(ChangeQuery.of(Subject.EVERYTHING, sinceStart()));
+        return told(ChangeQuery.of(Subject.OfPath.EVERYTHING, sinceStart()));
     }
 
     private String told(ChangeQuery query) throws IOException {

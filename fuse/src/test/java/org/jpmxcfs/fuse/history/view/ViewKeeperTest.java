@@ -150,7 +150,7 @@ class ViewKeeperTest {
     private List<String> told() throws IOException {
         ChangeFilter ofGuests = ChangeFilter.ALL.of(path -> path.endsWith("103.conf"));
         try (HistoryView view = keeper.open(ProgressListener.NONE)) {
-            return view.newest(ChangeQuery.of(Subject.EVERYTHING, ofGuests), 10).stream()
+            return view.newest(ChangeQuery.of(Subject.OfPath.EVERYTHING, ofGuests), 10).stream()
                     .flatMap(change -> ChangeWords.of(change).stream())
                     .map(ChangeWords.Line::toString)
                     .toList();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.history.ChangeFilter;
@@ -113,7 +114,7 @@ class ViewPropertyTest {
     private static List<Change> all(HistoryView view) throws IOException {
         ChangeQuery query =
                 new ChangeQuery(
-                        Subject.EVERYTHING,
+                        Subject.OfPath.EVERYTHING,
                         ChangeFilter.ALL,
                         Optional.empty(),
                         Optional.empty(),
@@ -134,7 +135,7 @@ class ViewPropertyTest {
         }
     }
 
-    private static TreeSet<String> sorted(List<ObjectChange> changes) {
+    private static Set<String> sorted(List<ObjectChange> changes) {
         TreeSet<String> all = new TreeSet<>();
         for (ObjectChange change : changes) {
             all.add(change.key() + " " + change.effect());

@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Change the engine of a running cluster: Corosync or Raft.",
             "All nodes must be online and run this program. Mounts stay, and changes wait for up to"
-                    + " 3 s. Corosync can go on running for other programs."
+                    + " 3 s. Corosync can keep running for other programs."
         },
         footer = {
             "  jpmxcfs cluster switch-engine raft --dry-run",

@@ -157,6 +157,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     }
 
     /** Waits up to some milliseconds for the event of a change; returns whether it is still due. */
+    @SuppressWarnings("WaitNotInLoop") // the caller asks again until this returns false
     synchronized boolean isAwaited(String path, Arrival arrival, long millis)
             throws InterruptedException {
         Long watchedNanos = newSince.get(path.substring(0, Math.max(0, path.lastIndexOf('/'))));
