@@ -8,7 +8,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses all changes: it has no quorum"
-          description: "Start more nodes of the cluster, or repair the network between them; see 'jpmxcfs cluster status'."
+          description: "Start more nodes, or repair the network between them; see 'jpmxcfs cluster status'."
       - alert: JpmxcfsGone
         expr: up{job="jpmxcfs"} == 0
         for: 2m
