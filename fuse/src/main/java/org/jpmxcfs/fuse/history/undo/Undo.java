@@ -89,7 +89,7 @@ public final class Undo {
     public UndoPlan ofAll(ChangeFilter filter) throws IOException {
         List<Change> changes = new ArrayList<>();
         view.forEach(
-                ChangeQuery.of(Subject.EVERYTHING, filter),
+                ChangeQuery.of(Subject.OfPath.EVERYTHING, filter),
                 change -> change.head().taskType().equals(UndoNote.TASK) || changes.add(change));
         Collections.reverse(changes);
         versions.load(changes.stream().flatMap(change -> change.files().stream()).toList());

@@ -141,7 +141,7 @@ final class UndoBench implements AutoCloseable {
     }
 
     private static ChangeQuery everything() {
-        return ChangeQuery.of(Subject.EVERYTHING, ChangeFilter.ALL);
+        return ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL);
     }
 
     private HistoryView view() throws IOException {
