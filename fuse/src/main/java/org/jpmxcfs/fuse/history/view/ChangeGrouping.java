@@ -110,7 +110,7 @@ final class ChangeGrouping {
         first.paths.putAll(next.paths);
         open.remove(next.id);
         next.paths.keySet().forEach(path -> byPath.replace(path, next, first));
-        byProcess.replace(new Process(next.origin, next.by.pid()), next, first);
+        byProcess.replace(new ProcessId(next.origin, next.by.pid()), next, first);
     }
 
     private boolean mayContinue(OpenChange change, Step step) {
