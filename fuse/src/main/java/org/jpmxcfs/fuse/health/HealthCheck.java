@@ -14,9 +14,9 @@ import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.files.GuestIds;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.ObservedFiles;
 import org.jpmxcfs.fuse.proxmox.RunningGuests;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.status.NodeStatus;
 
 /** Collects what the verdict on a node rests on: its status, its files and its machine. */

@@ -25,7 +25,8 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.files.GuestIds;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.reversal.ConflictException;
 import org.jpmxcfs.fuse.proxmox.reversal.GuestReversal;
@@ -280,10 +281,10 @@ public final class RestorationPlan {
                 after.compute(action.path, (path, old) -> action.content);
             }
         }
-        List<ConfigCheck.Finding> added = new ArrayList<>(ConfigCheck.of(after));
-        added.removeAll(ConfigCheck.of(before));
-        added.removeIf(ConfigCheck.Finding::hint);
-        return added;
+        return ConfigCheck.addedBy(before, after).stream()
+                .map(ConfigFault::finding)
+                .filter(finding -> !finding.hint())
+                .toList();
     }
 
     /** Identifies what the plan does, so that a later request can ask for exactly that. */

@@ -36,10 +36,10 @@ import org.jpmxcfs.fuse.mount.virtual.MembersFile;
 import org.jpmxcfs.fuse.mount.virtual.RrdFile;
 import org.jpmxcfs.fuse.mount.virtual.VersionFile;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
-import org.jpmxcfs.fuse.proxmox.FindingsFile;
 import org.jpmxcfs.fuse.proxmox.ObservedFiles;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
+import org.jpmxcfs.fuse.proxmox.check.FindingsFile;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -95,7 +95,7 @@ final class NodeServices extends NodePart {
         this.storage = storage;
         this.engine = engine;
         this.processes = processes;
-        findings = new FindingsFile(storage::tree);
+        findings = new FindingsFile(storage::tree, config.nodeName());
         trials =
                 new TrialWatch(
                         engine,

@@ -34,13 +34,30 @@ public record AddressRange(int size, BigInteger first, BigInteger last) {
         return Optional.of(new AddressRange(size, first, next.subtract(BigInteger.ONE)));
     }
 
-    /** Reads an address, a range, or a network without bits of the host. */
+    /**
+     * Reads an address, an ascending range, or a network without bits of the host. Zeros at the end
+     * of an IPv4 address may be left out.
+     */
     static Optional<AddressRange> exact(String text) {
         String[] ends = text.split("[/-]", 2);
-        Optional<InetAddress> start = address(ends[0]);
-        return text.contains("-")
-                ? start.flatMap(from -> address(ends[1]).map(to -> of(from, to)))
-                : network(text).filter(range -> range.first.equals(number(start.orElseThrow())));
+        String first = padded(ends[0]);
+        Optional<InetAddress> start = address(first);
+        if (!text.contains("-")) {
+            return network(ends.length == 1 ? first : first + "/" + ends[1])
+                    .filter(range -> range.first.equals(number(start.orElseThrow())));
+        }
+        Optional<InetAddress> end = address(padded(ends[1]));
+        if (start.isEmpty() || end.isEmpty() || start.get().getClass() != end.get().getClass()) {
+            return Optional.empty();
+        }
+        return Optional.of(of(start.get(), end.get()))
+                .filter(range -> range.first.compareTo(range.last) <= 0);
+    }
+
+    private static String padded(String address) {
+        return address.matches("\\d+(\\.\\d+){0,2}")
+                ? address + ".0".repeat(4 - address.split("\\.", -1).length)
+                : address;
     }
 
     /** The IP address that a text spells; empty for a host name, which is not looked up. */

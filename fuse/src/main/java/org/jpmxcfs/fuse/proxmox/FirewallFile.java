@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.proxmox;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,10 +20,18 @@ import java.util.regex.Pattern;
 public final class FirewallFile {
     private static final Pattern HEADER =
             Pattern.compile(
-                    "\\[(?:(options|aliases|rules)\\]|(ipset|group)\\s+(\\S+)\\]\\s*(?:#.*)?)");
-    private static final Pattern OPTION = Pattern.compile("([a-z0-9_]+):\\s*(\\S*)\\s*");
+                    "\\[(?:(options|aliases|rules)\\]|(ipset|group)\\s+(\\S+)\\]\\s*(?:#.*)?)",
+                    Pattern.DOTALL);
+    private static final Pattern OPTION = Pattern.compile("(\\w+):\\s*(\\S*)\\s*");
+
+    /** Proxmox removes these at both ends of a line, and not a carriage return. */
+    private static final Pattern BLANKS = Pattern.compile("^\\h+|(?<!\\h)\\h+\\z");
+
+    private static final int GROUP_NAME_MAX = 18;
+    private static final int SET_NAME_MAX = 64;
     static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]+");
 
+    private final FirewallLevel level;
     private final FirewallFile cluster; // has names that this file may use; itself for cluster.fw
     private final Map<String, String> options = new HashMap<>();
     private final Map<String, AddressRange> aliases = new HashMap<>();
@@ -30,6 +39,7 @@ public final class FirewallFile {
     private final Map<String, List<FirewallRule>> groups = new HashMap<>();
     private final Map<Integer, FirewallRule> rules = new TreeMap<>(); // by line
     private final Map<Integer, String> ignored = new TreeMap<>();
+    private final Map<Integer, String> redefined = new TreeMap<>();
 
     /** A new TCP connection that the firewall lets through or stops. */
     public record Connection(Direction direction, InetAddress from, InetAddress to, int port) {}
@@ -52,44 +62,77 @@ public final class FirewallFile {
     }
 
     /** A member of a set, or what is excluded from it. */
-    private record Entry(boolean isExcluded, AddressRange addresses) {}
+    private record Entry(boolean isExcluded, String written, AddressRange addresses) {}
 
-    private FirewallFile(Optional<FirewallFile> cluster) {
+    private FirewallFile(FirewallLevel level, Optional<FirewallFile> cluster) {
+        this.level = level;
         this.cluster = cluster.orElse(this);
     }
 
-    /** Reads a text of bytes. Another file may have the rules for the whole cluster. */
+    /** Reads the bytes of cluster.fw, or those of a node's file beside that of the cluster. */
     public static FirewallFile of(String text, Optional<FirewallFile> cluster) {
-        FirewallFile file = new FirewallFile(cluster);
+        FirewallLevel level = cluster.isEmpty() ? FirewallLevel.CLUSTER : FirewallLevel.HOST;
+        return new FirewallFile(level, cluster).read(text);
+    }
+
+    /** Reads the bytes of a file that may use the names in that of the cluster. */
+    public static FirewallFile of(String text, FirewallLevel level, FirewallFile cluster) {
+        return new FirewallFile(level, Optional.of(cluster)).read(text);
+    }
+
+    private FirewallFile read(String text) {
         String section = "";
         String name = "";
         int number = 0;
-        for (String raw : text.split("\n")) {
+        for (String raw : text.split("\n", -1)) {
             number++;
-            String line = raw.strip();
-            Matcher header = HEADER.matcher(line.toLowerCase(Locale.ROOT));
-            if (line.isEmpty() || line.startsWith("#")) {
+            String line = BLANKS.matcher(raw).replaceAll("");
+            if (line.isBlank() || line.startsWith("#")) {
                 continue;
             }
-            if (header.matches()) {
-                name = header.group(3);
-                section = header.group(1) == null ? header.group(2) : header.group(1);
-                if (name != null && !NAME.matcher(name).matches()) {
-                    section = "";
-                }
-                if (section.equals("ipset")) {
-                    file.sets.put(name, new ArrayList<>());
-                } else if (section.equals("group")) {
-                    file.groups.put(name, new ArrayList<>());
-                }
+            Matcher header = HEADER.matcher(line.toLowerCase(Locale.ROOT));
+            String fault;
+            if (!header.matches()) {
+                fault =
+                        line.startsWith("[")
+                                ? "a section is named like [RULES], alone on its line"
+                                : add(section, name, line, number);
+            } else if (!level.sections.contains(sectionOf(header))) {
+                fault = "this file can have no such section"; // the one before it goes on
             } else {
-                String fault = file.add(section, name, line, number);
-                if (!fault.isEmpty()) {
-                    file.ignored.put(number, fault);
-                }
+                name = header.group(3);
+                fault = name == null ? "" : begin(header.group(2), name, number);
+                section = fault.isEmpty() ? sectionOf(header) : "";
+            }
+            if (!fault.isEmpty()) {
+                ignored.put(number, fault);
             }
         }
-        return file;
+        return this;
+    }
+
+    private static String sectionOf(Matcher header) {
+        return header.group(1) == null ? header.group(2) : header.group(1);
+    }
+
+    /** Begins a set or a group; returns why Proxmox ignores it, or the empty text. */
+    private String begin(String section, String name, int number) {
+        boolean isSet = section.equals("ipset");
+        int lengthMax = isSet ? SET_NAME_MAX : GROUP_NAME_MAX;
+        if (!NAME.matcher(name).matches() || name.length() > lengthMax) {
+            return "its name is 2 to %d letters, digits, - and _, with a letter first"
+                    .formatted(lengthMax);
+        }
+        List<?> earlier =
+                isSet ? sets.put(name, new ArrayList<>()) : groups.put(name, new ArrayList<>());
+        if (earlier != null && !earlier.isEmpty()) {
+            redefined.put(number, section + " " + name);
+        }
+        return "";
+    }
+
+    FirewallLevel level() {
+        return level;
     }
 
     /** The section that a line begins, in lower case: {@code rules}, or {@code ipset NAME}. */
@@ -104,16 +147,19 @@ public final class FirewallFile {
 
     /** Adds a line; returns why Proxmox ignores it, or the empty text. */
     private String add(String section, String name, String line, int number) {
-        String content = line.replaceFirst("\\s*#.*", "");
+        String content = line.replaceFirst("(?s)#.*", "").stripTrailing();
         switch (section) {
             case "options" -> {
-                Matcher option = OPTION.matcher(line.toLowerCase(Locale.ROOT));
+                Matcher option = OPTION.matcher(line);
                 if (!option.matches()) {
                     return "an option has one value, and no comment behind it";
                 }
-                if (!option.group(2).isEmpty()) {
-                    options.put(option.group(1), option.group(2));
+                String key = option.group(1).toLowerCase(Locale.ROOT);
+                String fault = level.faultOf(key, option.group(2));
+                if (fault.isEmpty() && options.put(key, option.group(2)) != null) {
+                    redefined.put(number, key);
                 }
+                return fault;
             }
             case "aliases" -> {
                 String[] alias = content.split("\\s", 2);
@@ -121,20 +167,30 @@ public final class FirewallFile {
                 if (alias.length < 2 || network.isEmpty()) {
                     return "an alias is a name, one blank and a network";
                 }
-                aliases.put(alias[0].toLowerCase(Locale.ROOT), network.get());
+                if (aliases.put(alias[0].toLowerCase(Locale.ROOT), network.get()) != null) {
+                    redefined.put(number, "alias " + alias[0]);
+                }
             }
             case "ipset" -> {
                 boolean isExcluded = content.startsWith("!");
                 String member = isExcluded ? content.substring(1).strip() : content;
                 Optional<AddressRange> network =
-                        alias(member).or(() -> AddressRange.network(member));
+                        scopedAlias(member).or(() -> AddressRange.network(member));
                 if (network.isEmpty()) {
                     return "a member of a set is a network or a known alias";
                 }
-                sets.get(name).add(new Entry(isExcluded, network.get()));
+                if (member.matches(".*/0+")) {
+                    return "a set cannot hold a network with the prefix 0";
+                }
+                String written =
+                        member.replaceFirst(network.get().size() == 4 ? "/32$" : "/128$", "");
+                if (sets.get(name).stream().anyMatch(entry -> entry.written().equals(written))) {
+                    return "the set has this member already";
+                }
+                sets.get(name).add(new Entry(isExcluded, written, network.get()));
             }
             case "group", "rules" -> {
-                FirewallRule rule = FirewallRule.parse(content, this);
+                FirewallRule rule = FirewallRule.parse(content, this, section.equals("group"));
                 if (section.equals("rules")) {
                     rules.put(number, rule);
                 } else {
@@ -162,6 +218,11 @@ public final class FirewallFile {
                     }
                 });
         return all;
+    }
+
+    /** What lines define again, by their numbers. Proxmox drops the earlier definition. */
+    public Map<Integer, String> redefined() {
+        return Collections.unmodifiableMap(redefined);
     }
 
     /** Whether the firewall is on, for the cluster or for a host. */
@@ -213,6 +274,15 @@ public final class FirewallFile {
         String alias = name.replaceFirst("^(dc|guest)/", "").toLowerCase(Locale.ROOT);
         return Optional.ofNullable(aliases.get(alias))
                 .or(() -> Optional.ofNullable(cluster.aliases.get(alias)));
+    }
+
+    /** The same for a member of a set, where {@code dc/} and {@code guest/} must be right. */
+    private Optional<AddressRange> scopedAlias(String name) {
+        if (name.startsWith("dc/")) {
+            return cluster.alias(name);
+        }
+        String own = name.replaceFirst("^guest/", "").toLowerCase(Locale.ROOT);
+        return name.startsWith("guest/") ? Optional.ofNullable(aliases.get(own)) : alias(name);
     }
 
     /** Whether there is a set, whose name is in lower case. */

@@ -3,14 +3,11 @@ package org.jpmxcfs.fuse.proxmox;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.FirewallFile.Connection;
 
 /**
@@ -29,22 +26,19 @@ record FirewallRule(
         String action,
         Map<String, String> conditions,
         String fault) {
-    private static final Pattern LINE = Pattern.compile("(\\|?)(\\S+)\\s+(\\S+)\\s*(.*)");
+    private static final Pattern LINE =
+            Pattern.compile("(\\|?)(\\S+)\\s+(\\S+)\\s*(.*)", Pattern.DOTALL);
 
     // Only one blank may stand before a value.
     private static final Pattern CONDITION =
             Pattern.compile(
                     "(?:-(i|p)|--?(proto|dport|sport|source|dest|icmp-type)) (\\S+)\\s*"
-                            + "|--?log (?:emerg|alert|crit|err|warning|notice|info|debug|nolog)\\b\\s*");
-
-    private static final Pattern ACTION =
-            Pattern.compile("\\S+\\((ACCEPT|DROP|REJECT)\\)|ACCEPT|DROP|REJECT");
-    private static final Set<String> WITH_PORTS =
-            Set.of("tcp", "6", "udp", "17", "udplite", "136", "dccp", "33", "sctp", "132");
-    private static final int PORTS_MAX = 15;
+                            + "|--?(log) ("
+                            + FirewallLevel.LOG_LEVELS
+                            + ")\\s*");
 
     /** Reads a line without its comment. */
-    static FirewallRule parse(String line, FirewallFile names) {
+    static FirewallRule parse(String line, FirewallFile names, boolean isInGroup) {
         Matcher rule = LINE.matcher(line);
         if (!rule.matches()) {
             return new FirewallRule(false, "", "", Map.of(), "a rule is a direction and an action");
@@ -54,7 +48,9 @@ record FirewallRule(
         int end = 0;
         while (condition.find() && condition.start() == end) {
             end = condition.end();
-            if (condition.group(3) != null) { // the log has no effect on a connection
+            if (condition.group(3) == null) {
+                conditions.put("log", condition.group(5));
+            } else {
                 String name = Optional.ofNullable(condition.group(1)).orElse(condition.group(2));
                 conditions.put(name.equals("p") ? "proto" : name, condition.group(3));
             }
@@ -64,7 +60,7 @@ record FirewallRule(
         String rest = rule.group(4).substring(end);
         String fault =
                 rest.isEmpty()
-                        ? findFault(kind, action, conditions, names)
+                        ? new RuleCheck(kind, action, conditions, names, isInGroup).fault()
                         : "'" + rest + "' is no condition";
         return new FirewallRule(rule.group(1).isEmpty(), kind, action, conditions, fault);
     }
@@ -74,47 +70,6 @@ record FirewallRule(
         Map<String, String> all = new HashMap<>(conditions);
         all.putAll(more);
         return new FirewallRule(isEnabled, kind, action, all, fault);
-    }
-
-    private static String findFault(
-            String kind, String action, Map<String, String> conditions, FirewallFile names) {
-        if (kind.equals("group")) {
-            return FirewallFile.NAME.matcher(action).matches() ? "" : "a group has no such name";
-        }
-        if (!Set.of("in", "out", "forward").contains(kind) || !ACTION.matcher(action).matches()) {
-            return "it needs IN, OUT, FORWARD or GROUP, and ACCEPT, DROP or REJECT";
-        }
-        boolean hasPorts = conditions.containsKey("dport") || conditions.containsKey("sport");
-        String protocol = conditions.getOrDefault("proto", "");
-        if (hasPorts && !WITH_PORTS.contains(protocol) && !protocol.contains("icmp")) {
-            return "ports need a protocol that has them, such as -p tcp";
-        }
-        for (String list : List.of("dport", "sport")) {
-            String ports = conditions.getOrDefault(list, "");
-            if (ports.split("[,:]").length > PORTS_MAX) {
-                return "it has more than %d ports".formatted(PORTS_MAX);
-            }
-        }
-        for (String list : List.of("source", "dest")) {
-            if (conditions.containsKey(list) && !areKnown(conditions.get(list), names)) {
-                return "'%s' is neither a list of networks of one family, nor an IP set or alias above it"
-                        .formatted(conditions.get(list));
-            }
-        }
-        return "";
-    }
-
-    private static boolean areKnown(String addresses, FirewallFile names) {
-        if (addresses.startsWith("+")) { // sets are named in lower case
-            return names.hasSet(setOf(addresses)) || addresses.startsWith("+sdn/");
-        }
-        List<Optional<AddressRange>> ranges =
-                Stream.of(addresses.split(",", -1)).map(AddressRange::exact).toList();
-        boolean isRangeInList = ranges.size() > 1 && addresses.contains("-");
-        return names.alias(addresses).isPresent()
-                || !isRangeInList
-                        && ranges.stream().allMatch(Optional::isPresent)
-                        && ranges.stream().map(range -> range.get().size()).distinct().count() == 1;
     }
 
     private static String setOf(String text) {
@@ -148,6 +103,7 @@ record FirewallRule(
             case "dport" -> hasPort(value, connection.port());
             case "source" -> includes(value, connection.from(), names);
             case "dest" -> includes(value, connection.to(), names);
+            case "log" -> true;
             case "i", "sport" -> isAccept();
             default -> false;
         };

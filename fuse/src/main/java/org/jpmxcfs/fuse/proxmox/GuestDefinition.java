@@ -35,6 +35,12 @@ public record GuestDefinition(String text) {
         return name.find() ? name.group(1) : "";
     }
 
+    /** The configuration that is in effect: without snapshots and pending changes. */
+    public GuestDefinition withoutSections() {
+        int end = ("\n" + text).indexOf("\n[");
+        return end < 0 ? this : new GuestDefinition(text.substring(0, end));
+    }
+
     /** What holds the guest locked, such as {@code migrate}; empty if nothing does. */
     public Optional<String> lock() {
         return text.lines()
@@ -59,7 +65,7 @@ public record GuestDefinition(String text) {
     }
 
     /** The MAC addresses of its network cards, in lower case. */
-    Set<String> networkCards() {
+    public Set<String> networkCards() {
         return found(CARD);
     }
 

@@ -98,6 +98,9 @@ public final class JsonReferences {
 
     private static ObjectNode fields(JsonNode present, Section from, Section to) {
         ObjectNode next = present.deepCopy();
+        if (present.path("id").asText().equals(from.id())) { // a fabric's node repeats its id
+            next.put("id", to.id());
+        }
         for (String key : from.properties().keySet()) {
             List<String> values = to.values(key);
             if (values.equals(from.values(key))) {

@@ -9,6 +9,7 @@ import static org.jpmxcfs.fuse.proxmox.Reference.Target.GUEST;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.MAPPING;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.NODE;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.POOL;
+import static org.jpmxcfs.fuse.proxmox.Reference.Target.ROLE;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.STORAGE;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.USER;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.VNET;
@@ -37,12 +38,17 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
 
     private static final String DEVICE = "(?:hostpci|usb|virtiofs)\\d+:.*?\\b(?:mapping|dirid)=";
 
+    /** The first option of a directory needs no key. */
+    private static final String DIRECTORY =
+            "virtiofs\\d+:\\s*(?:[^,]*,)*?(?<names>[^,=\\s]+)(?=,|\\s*$)";
+
     public enum Target {
         NODE("([^:]+)(?::\\d+)?"), // with a priority
         GUEST("(?:[a-z]+:)?(\\d+)(?:-\\d+)?"), // as vm:100 or 100-0
         STORAGE,
         POOL,
         USER,
+        ROLE,
         MAPPING,
         /** A network card, by its MAC address. */
         CARD,
@@ -83,7 +89,7 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
                     property("ha/rules.cfg", "nodes", NODE, REMOVE_SECTION),
                     property("ha/rules.cfg", "resources", GUEST, REMOVE_SECTION),
                     property("ha/groups.cfg", "nodes", NODE, REMOVE_SECTION),
-                    line("ha/fence.cfg", "connect\\s+\\S+\\s+node=(?<names>\\w+)", NODE),
+                    line("ha/fence.cfg", "connect\\s+\\S+\\s+node=(?<names>[\\w-]+)", NODE),
                     id("replication.cfg", GUEST),
                     property("replication.cfg", "target", NODE, REMOVE_SECTION),
                     property("replication.cfg", "source", NODE, REMOVE_PLACE),
@@ -118,7 +124,7 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
                             NODE),
                     line(
                             "notifications.cfg",
-                            "\\s+match-field\\s+regex:hostname=\\^?(?<names>[\\w-]+)\\$?\\s*$",
+                            "\\s+match-field\\s+regex:hostname=\\^(?<names>[\\w-]+)\\$\\s*$",
                             NODE),
                     line("user.cfg", "pool:[^:]*:[^:]*:(?<names>[^:]*)", GUEST, EMPTY_LIST),
                     line("user.cfg", "pool:(?:[^:]*:){3}(?<names>[^:]*)", STORAGE, EMPTY_LIST),
@@ -127,11 +133,13 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
                     line("user.cfg", "acl:[^:]*:/storage/(?<names>[^:/]+)", STORAGE),
                     line("user.cfg", "acl:[^:]*:/pool/(?<names>[^:]+)", POOL, KEEP),
                     line("user.cfg", "acl:[^:]*:[^:]*:(?<names>[^:]+)", USER, KEEP),
+                    line("user.cfg", "acl:(?:[^:]*:){3}(?<names>[^:]+)", ROLE, KEEP),
                     line("user.cfg", "group:[^:]*:(?<names>[^:]*)", USER, EMPTY_LIST),
                     line("priv/authorized_keys", "[^#].*\\sroot@(?<names>\\S+)\\s*$", NODE),
                     line("priv/known_hosts", "(?<names>[^#@|\\s]\\S*)\\s", NODE),
                     new Reference(GUESTS, VOLUME, STORAGE, KEEP),
-                    line(GUESTS, DEVICE + "(?<names>[^,\\s]+)", MAPPING, KEEP));
+                    line(GUESTS, DEVICE + "(?<names>[^,\\s]+)", MAPPING, KEEP),
+                    line(GUESTS, DIRECTORY, MAPPING, KEEP));
 
     /** Services that keep the name of their node from their start on. */
     public static final List<String> SERVICES =
@@ -145,7 +153,7 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
                     "proxmox-firewall.service");
 
     /** Files whose sections are what others name. */
-    static final Map<String, Target> DEFINITIONS =
+    public static final Map<String, Target> DEFINITIONS =
             Map.of(
                     "storage.cfg", STORAGE,
                     "ha/groups.cfg", GROUP,
@@ -154,6 +162,10 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
                     "mapping/pci.cfg", MAPPING,
                     "mapping/usb.cfg", MAPPING,
                     "mapping/directory.cfg", MAPPING);
+
+    Reference with(IfGone other) {
+        return new Reference(file, place, target, other);
+    }
 
     /** The id of a section is that of something else. */
     private static Reference id(String file, Target target) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,6 +24,7 @@ import org.jpmxcfs.fuse.proxmox.Reference.IfGone;
 import org.jpmxcfs.fuse.proxmox.Reference.Target;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -41,8 +43,12 @@ public final class References {
     /** An item of a list, after what stands between it and the one before. */
     private static final Pattern ITEM = Pattern.compile("([,;\\s]*)([^,;\\s]+)");
 
+    private static final String NOTIFICATIONS = "notifications.cfg";
+
     private static final Map<String, List<Reference>> ROWS =
             Reference.TABLE.stream().collect(Collectors.groupingBy(Reference::file));
+
+    private static final BiPredicate<String, Section> NONE = (path, section) -> false;
 
     private References() {}
 
@@ -72,19 +78,51 @@ public final class References {
                 GuestPath.parse(path) == null ? path : Reference.GUESTS, List.of());
     }
 
+    /** The rows that apply to a section, with what they mean there. */
+    private static List<Reference> in(String path, Section section) {
+        if (path.equals("vzdump.cron") && section.lines().get(0).strip().startsWith("#")) {
+            return List.of();
+        }
+        if (path.equals(NOTIFICATIONS) && (isInverted(section) || section.has("mode", "any"))) {
+            // Such a matcher still sends what is about other nodes.
+            IfGone ifGone = isInverted(section) ? IfGone.KEEP : IfGone.REMOVE_PLACE;
+            return in(path).stream().map(row -> row.with(ifGone)).toList();
+        }
+        return in(path);
+    }
+
+    private static boolean isInverted(Section matcher) {
+        return matcher.property("invert-match")
+                .filter(value -> !value.matches("(?i)0|false|no|off"))
+                .isPresent();
+    }
+
     /** Changes the names in a file, which must be readable whole. All else keeps its form. */
     static byte[] change(String path, Optional<byte[]> content, Change change)
+            throws UserException {
+        return change(path, content, change, NONE);
+    }
+
+    private static byte[] change(
+            String path,
+            Optional<byte[]> content,
+            Change change,
+            BiPredicate<String, Section> isKept)
             throws UserException {
         if (JsonReferences.PATHS.contains(path)) {
             return JsonReferences.change(path, content.orElse(new byte[0]), change);
         }
         SectionFile file = read(path, content);
-        file.change(section -> change(path, section, change));
+        file.change(
+                section ->
+                        isKept.test(path, section)
+                                ? Optional.of(section)
+                                : change(path, section, change));
         return file.toBytes();
     }
 
     /** All files of the cluster that name something, in the order of the table. */
-    static List<String> files() {
+    public static List<String> files() {
         return Stream.concat(
                         Reference.TABLE.stream().map(Reference::file).distinct(),
                         JsonReferences.PATHS.stream().sorted())
@@ -104,13 +142,7 @@ public final class References {
                     "%s, line %d, is not in UTF-8, maybe in UTF-16: save it as UTF-8, then try this again"
                             .formatted(Printable.path(path), line + 1));
         }
-        if (LINES.contains(path)
-                || JsonReferences.PATHS.contains(path)
-                || path.endsWith(".fw")
-                || GuestPath.parse(path) != null) {
-            return SectionFile.ofLines(text);
-        }
-        SectionFile file = SectionFile.of(text);
+        SectionFile file = partsOf(path, text);
         if (file.unknownLine() > 0) {
             throw new UserException(
                     "%s, line %d, is neither a section nor a property: correct it, then try this again"
@@ -119,13 +151,29 @@ public final class References {
         return file;
     }
 
+    /** The parts of a file that stand alone: its sections, or its lines. */
+    public static SectionFile partsOf(String path, String text) {
+        boolean isOfLines =
+                LINES.contains(path)
+                        || JsonReferences.PATHS.contains(path)
+                        || path.endsWith(".fw")
+                        || GuestPath.parse(path) != null;
+        return isOfLines ? SectionFile.ofLines(text) : SectionFile.of(text);
+    }
+
     /** Changes the names in a section; empty if it is to be removed. */
     public static Optional<Section> change(String path, Section section, Change change) {
-        List<String> lines = change(in(path), section.lines(), change);
+        List<String> lines = change(in(path, section), section.lines(), change);
         if (lines.equals(section.lines())) {
             return Optional.of(section);
         }
-        return lines.isEmpty() ? Optional.empty() : Optional.of(Section.of(lines));
+        // Without a condition, a matcher would match everything.
+        boolean isPointless =
+                lines.isEmpty()
+                        || (path.equals(NOTIFICATIONS)
+                                && lines.stream()
+                                        .noneMatch(line -> line.strip().startsWith("match-")));
+        return isPointless ? Optional.empty() : Optional.of(Section.of(lines));
     }
 
     private static List<String> change(List<Reference> rows, List<String> section, Change change) {
@@ -203,7 +251,7 @@ public final class References {
                     found.add(new Named(target, name));
                     return Optional.of(name);
                 };
-        for (Reference row : in(path)) {
+        for (Reference row : in(path, section)) {
             for (String line : section.lines()) {
                 Matcher place = row.place().matcher(line);
                 while (place.find()) {
@@ -226,7 +274,7 @@ public final class References {
     /** A node gets another name. */
     public static List<FileEdit> renamed(SharedFiles tree, String from, String to)
             throws IOException {
-        return edits(tree, Change.renamed(Target.NODE, Map.of(from, to)));
+        return edits(tree, Change.renamed(Target.NODE, Map.of(from, to)), NONE);
     }
 
     /**
@@ -260,7 +308,8 @@ public final class References {
             }
         } while (gone.size() > count);
         // HA acts by itself on guests that it finds, so it forgets them first.
-        List<FileEdit> edits = edits(tree, change);
+        List<FileEdit> edits = edits(tree, change, NONE);
+        edits.addAll(keptMatchers(tree, gone));
         // Before the guests' configurations, by which a second run would find them.
         for (GuestPath guest : guests) {
             if (tree.kind(guest.firewall()) == Kind.FILE) {
@@ -312,20 +361,75 @@ public final class References {
                 .toList();
     }
 
-    /** The files that a change of names changes. */
-    static List<FileEdit> edits(SharedFiles tree, Change change) throws IOException {
+    /** Steps that change nothing, and name the inverted matchers that name what is gone. */
+    private static List<FileEdit> keptMatchers(SharedFiles tree, Set<Named> gone)
+            throws IOException {
+        String text =
+                "keeps the inverted matcher %s, which still sends for other nodes; edit it by hand";
+        return read(NOTIFICATIONS, tree.read(NOTIFICATIONS)).sections().stream()
+                .filter(References::isInverted)
+                .filter(matcher -> !Collections.disjoint(names(NOTIFICATIONS, matcher), gone))
+                .map(matcher -> text.formatted(Printable.name(matcher.id())))
+                .map(line -> FileEdit.of(NOTIFICATIONS, line, present -> present.orElse(null)))
+                .toList();
+    }
+
+    /**
+     * The files that a change of names changes.
+     *
+     * @param isKept the parts of files that stay as they are
+     */
+    public static List<FileEdit> edits(
+            SharedFiles tree, Change change, BiPredicate<String, Section> isKept)
+            throws IOException {
         List<FileEdit> edits = new ArrayList<>();
         for (String path : files()) {
-            String removed = String.join(", ", removed(tree, path, change));
-            String line =
+            List<String> removed = new ArrayList<>();
+            List<String> lines = new ArrayList<>();
+            for (Section section : read(path, tree.read(path)).sections()) {
+                Optional<Section> next = change(path, section, change);
+                if (!isKept.test(path, section) && !next.equals(Optional.of(section))) {
+                    if (next.isEmpty()) {
+                        removed.add(section.id());
+                    }
+                    if (!TreePaths.isSecret(path)) {
+                        lines.addAll(difference(section, next));
+                    }
+                }
+            }
+            lines.add(
+                    0,
                     removed.isEmpty()
                             ? "changed where it names these nodes or their guests"
-                            : "without " + Printable.line(removed);
-            FileEdit edit = FileEdit.of(path, line, present -> change(path, present, change));
+                            : "without " + Printable.line(String.join(", ", removed)));
+            FileEdit edit =
+                    new FileEdit(path, lines, present -> change(path, present, change, isKept));
             if (edit.isNeeded(tree)) {
                 edits.add(edit);
             }
         }
         return edits;
+    }
+
+    /** The lines that go and come, below the header of their section. */
+    private static List<String> difference(Section section, Optional<Section> next) {
+        List<String> before = section.lines();
+        List<String> after = next.map(Section::lines).orElse(List.of());
+        List<String> lines = new ArrayList<>();
+        if (after.contains(before.get(0))) {
+            lines.add(shown("  ", before.get(0)));
+        }
+        before.stream()
+                .filter(line -> !line.isBlank() && !after.contains(line))
+                .forEach(line -> lines.add(shown("- ", line)));
+        after.stream()
+                .filter(line -> !before.contains(line))
+                .forEach(line -> lines.add(shown("+ ", line)));
+        return lines;
+    }
+
+    private static String shown(String sign, String line) {
+        String masked = SecretSettings.masked(line).stripTrailing();
+        return "  " + sign + Printable.line(masked.replace("\t", "    "));
     }
 }

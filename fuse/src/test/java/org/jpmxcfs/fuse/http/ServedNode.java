@@ -40,7 +40,7 @@ import org.jpmxcfs.fuse.http.access.Secret;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.http.metrics.ChangeTimes;
 import org.jpmxcfs.fuse.http.page.WebServer;
-import org.jpmxcfs.fuse.proxmox.FindingsFile;
+import org.jpmxcfs.fuse.proxmox.check.FindingsFile;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Author;
@@ -80,7 +80,7 @@ final class ServedNode implements AutoCloseable {
                         files,
                         count -> servedTree().clusterLog().newest(count),
                         handlers,
-                        new FindingsFile(node::tree)::content,
+                        new FindingsFile(node::tree, "node1")::content,
                         () -> ChangeTimes.NONE,
                         progress -> HistoryView.temporary(data, progress),
                         Optional::empty);

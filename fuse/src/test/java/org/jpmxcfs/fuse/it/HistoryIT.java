@@ -258,6 +258,26 @@ class HistoryIT {
         assertEquals("dir: local\n", Files.readString(daemon.mount("storage.cfg")));
     }
 
+    @Test
+    void shouldApplyWhatProxmoxWouldIgnoreOnlyByForce() throws Exception {
+        // given
+        Path wanted = Files.createDirectories(daemon.beside("careless/firewall")).getParent();
+        Files.writeString(wanted.resolve("firewall/cluster.fw"), "[OPTIONS]\r\nenable: 1\r\n");
+        String mount = "--mount=" + daemon.mount();
+
+        // when
+        CommandRun refused = daemon.run("apply", wanted.toString(), mount, "--yes");
+        boolean isWritten = Files.exists(daemon.mount("firewall/cluster.fw"));
+        daemon.run("apply", wanted.toString(), mount, "--yes", "--force").requireSuccess();
+
+        // then
+        assertEquals(1, refused.status());
+        assertTrue(refused.err().contains("Windows line ends"), refused::err);
+        assertFalse(isWritten);
+        String found = daemon.run("check", daemon.mount().toString(), "--json").out();
+        assertTrue(found.contains("windows-line-ends"), found);
+    }
+
     /** Another version, or a longer history, has made other commits of the same entries. */
     @Test
     void shouldContinueTheExportOfTheRepositoryThatItIsPipedInto() throws Exception {

@@ -243,6 +243,17 @@ class ReferencesTest {
         assertEquals(applied.replace("\"b\"", "\"c\""), after.get("sdn/.running-config"));
     }
 
+    @Test
+    void shouldRenameTheNodeOfAFabricAlsoInItsOwnField() throws IOException {
+        String applied =
+                "{\"fabrics\":{\"ids\":{\"f_b\":{\"id\":\"f_b\",\"type\":\"ospf_node\"}}}}";
+        Files.writeString(tree.resolve("sdn/.running-config"), applied);
+
+        Map<String, String> after = after(References.renamed(files, "b", "c"));
+
+        assertEquals(applied.replace("f_b", "f_c"), after.get("sdn/.running-config"));
+    }
+
     private void rename() throws IOException {
         References.renamed(files, "b", "c");
     }

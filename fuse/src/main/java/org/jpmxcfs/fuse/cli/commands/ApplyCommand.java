@@ -26,7 +26,8 @@ import org.jpmxcfs.fuse.history.RestorationPlan;
 import org.jpmxcfs.fuse.history.baseline.DirectoryMerge;
 import org.jpmxcfs.fuse.history.baseline.Drift;
 import org.jpmxcfs.fuse.history.trial.Trial;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.FindingCode;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
@@ -59,6 +60,11 @@ public final class ApplyCommand extends PrintingCommand {
             names = "--overwrite",
             description = "Also write what the tree has changed since 'jpmxcfs pull'.")
     private boolean isOverwriting;
+
+    @Option(
+            names = "--force",
+            description = "Also write files of which Proxmox would ignore lines.")
+    private boolean isForced;
 
     @Option(
             names = "--check",
@@ -97,7 +103,7 @@ public final class ApplyCommand extends PrintingCommand {
             }
             return;
         }
-        warn(tree, drift);
+        checkFindings(tree, drift);
         if (check != null) {
             runCheck(drift);
         }
@@ -145,19 +151,13 @@ public final class ApplyCommand extends PrintingCommand {
                 continue;
             }
             file.masked().unified().forEach(line -> people.println(terminal.diffLine(line)));
-            if (hasCarriageReturns(file.after()) && !hasCarriageReturns(file.before())) {
-                note(path + " has Windows line ends, which Proxmox's tools may not accept");
-            }
-            if (hasMark(file.after()) && !hasMark(file.before())) {
-                note(path + " begins with a byte-order mark, which Proxmox's tools do not accept");
-            }
         }
         people.flush();
         err.flush();
     }
 
-    /** Names what the new files refer to and does not exist. */
-    private void warn(SharedFiles tree, Drift drift) throws IOException {
+    /** Names the findings that the new files bring. Fails if Proxmox would drop parts of them. */
+    private void checkFindings(SharedFiles tree, Drift drift) throws IOException {
         SortedMap<String, byte[]> before = ConfigCheck.read(tree);
         SortedMap<String, byte[]> after = new TreeMap<>(before);
         for (FileDifference file : drift.files()) {
@@ -167,15 +167,13 @@ public final class ApplyCommand extends PrintingCommand {
                 after.remove(file.pathBefore());
             }
         }
-        CheckCommand.warn(before, after, err);
-    }
-
-    private static boolean hasCarriageReturns(byte[] content) {
-        return content != null && Names.ofBytes(content).contains("\r\n");
-    }
-
-    private static boolean hasMark(byte[] content) {
-        return content != null && Names.ofBytes(content).startsWith("\u00ef\u00bb\u00bf");
+        boolean isDropped =
+                CheckCommand.warn(before, after, err).stream()
+                        .anyMatch(fault -> fault.code().weight() == FindingCode.Weight.DROPPED);
+        if (isDropped && !isForced) {
+            throw new UserException(
+                    "nothing was written, as Proxmox would ignore what is named above: correct it, or give --force");
+        }
     }
 
     private static List<String> filesOf(RestorationPlan plan) {

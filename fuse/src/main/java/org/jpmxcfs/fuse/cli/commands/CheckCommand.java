@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
@@ -14,10 +13,11 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.machine.KeptFiles;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck.Finding;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
+import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.status.StatusJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = {
-            "Find dangling references and duplicates among nodes, guests, storages,"
-                    + " users, disks and addresses, and firewall rules that Proxmox ignores.",
+            "Find the lines that Proxmox ignores, dangling references, duplicates, and guests"
+                    + " that HA cannot move.",
             "Exit status: 0 nothing was found, 1 there are findings. Hints do not count."
         },
         footer = {"  jpmxcfs check", "  jpmxcfs check --fix"})
@@ -51,9 +51,8 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
 
     @Override
     protected void run() throws IOException {
-        LiveMount mount = LiveMount.at(mountPoint.path());
+        LiveMount mount = mountPoint.find();
         SharedFiles tree = mount.files();
-        List<Finding> findings = ConfigCheck.of(ConfigCheck.read(tree));
         if (isFixing) {
             PrintWriter messages = json.isWanted() ? err : out;
             List<FileEdit> fixes = ConfigCheck.fixes(tree);
@@ -66,30 +65,28 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
                 messages.println(
                         "changed files: %d; 'jpmxcfs restore PATH --at=%d' brings one back"
                                 .formatted(fixes.size(), last));
-                findings = ConfigCheck.of(ConfigCheck.read(tree));
             }
         }
-        exitStatus = show(new Findings(findings), json.isWanted(), out);
-    }
-
-    static int show(Findings found, boolean asJson, PrintWriter out) {
-        List<Finding> findings = found.findings();
-        if (asJson) {
-            Facts.printJson(StatusJson.tree(found), out);
+        List<ConfigFault> faults =
+                ConfigCheck.of(ConfigCheck.read(tree), mount.status().daemon().node());
+        List<Finding> findings = Findings.of(faults).findings();
+        if (json.isWanted()) {
+            Facts.printJson(StatusJson.tree(new Findings(findings)), out);
         } else if (findings.isEmpty()) {
             out.println("nothing was found");
         } else {
-            findings.forEach(finding -> out.println(finding.line()));
+            findings.forEach(finding -> out.println(finding.line() + " [" + finding.code() + "]"));
         }
-        return findings.stream().allMatch(Finding::hint) ? 0 : 1;
+        exitStatus = findings.stream().allMatch(Finding::hint) ? 0 : 1;
     }
 
-    /** Names what a change of files has brought. */
-    static void warn(
+    /** Names what a change of files has brought, and returns it. */
+    static List<ConfigFault> warn(
             SortedMap<String, byte[]> before, SortedMap<String, byte[]> after, PrintWriter err) {
-        List<Finding> added = new ArrayList<>(ConfigCheck.of(after));
-        added.removeAll(ConfigCheck.of(before));
-        added.forEach(finding -> err.println("jpmxcfs: with these changes, " + finding.line()));
+        List<ConfigFault> added = ConfigCheck.addedBy(before, after);
+        added.forEach(
+                fault -> err.println("jpmxcfs: with these changes, " + fault.finding().line()));
         err.flush();
+        return added;
     }
 }

@@ -11,7 +11,7 @@ import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.history.trial.Trial;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;

@@ -33,7 +33,7 @@ import org.jpmxcfs.fuse.history.undo.Undo;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;

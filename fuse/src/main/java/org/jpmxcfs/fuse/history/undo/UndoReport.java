@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.view.ChangeHead;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.log.model.Names;
 
 /**

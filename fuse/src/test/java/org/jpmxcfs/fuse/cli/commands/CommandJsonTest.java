@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.health.HealthReport;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck.Finding;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,12 +53,18 @@ class CommandJsonTest {
                   "findings" : [ {
                     "place" : "storage.cfg",
                     "text" : "no node n9",
-                    "hint" : true
+                    "hint" : true,
+                    "code" : "no-backup"
                   } ]
                 }""",
                 StatusJson.tree(
                                 new Findings(
-                                        List.of(new Finding("storage.cfg", "no node n9", true))))
+                                        List.of(
+                                                new Finding(
+                                                        "storage.cfg",
+                                                        "no node n9",
+                                                        true,
+                                                        "no-backup"))))
                         .toPrettyString());
         assertEquals(
                 """

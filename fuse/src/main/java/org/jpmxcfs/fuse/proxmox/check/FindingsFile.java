@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.proxmox;
+package org.jpmxcfs.fuse.proxmox.check;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.mount.virtual.HiddenFile;
 import org.jpmxcfs.fuse.mount.virtual.LastText;
-import org.jpmxcfs.fuse.proxmox.ConfigCheck.Findings;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.materializer.tree.Tree;
 
@@ -18,9 +18,11 @@ public final class FindingsFile implements HiddenFile {
     public static final String NAME = ".jpmxcfs-check";
 
     private final Supplier<Tree> tree;
+    private final String node;
     private final LastText json = new LastText(this::check);
 
-    public FindingsFile(Supplier<Tree> tree) {
+    public FindingsFile(Supplier<Tree> tree, String node) {
+        this.node = node;
         this.tree = tree;
     }
 
@@ -39,7 +41,7 @@ public final class FindingsFile implements HiddenFile {
     private byte[] check() {
         try {
             SequencedFiles files = new SequencedFiles(tree, null);
-            return StatusJson.bytes(new Findings(ConfigCheck.of(ConfigCheck.read(files))));
+            return StatusJson.bytes(Findings.of(ConfigCheck.of(ConfigCheck.read(files), node)));
         } catch (IOException impossible) { // the tree is in memory
             throw new UncheckedIOException(impossible);
         }

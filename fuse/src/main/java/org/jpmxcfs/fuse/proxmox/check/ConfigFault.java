@@ -1,0 +1,21 @@
+package org.jpmxcfs.fuse.proxmox.check;
+
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Finding;
+
+/**
+ * The cause of a finding, with what it takes to follow it through other versions of the tree.
+ *
+ * @param subject tells it from others with its code; it stays when lines move or a guest migrates
+ * @param dependsOn the files that decide whether it exists; a check of these alone finds it
+ */
+public record ConfigFault(
+        FindingCode code, String place, String text, String subject, Predicate<String> dependsOn) {
+    public String identity() {
+        return code.code() + " " + subject;
+    }
+
+    public Finding finding() {
+        return new Finding(place, text, code.weight() == FindingCode.Weight.HINT, code.code());
+    }
+}
