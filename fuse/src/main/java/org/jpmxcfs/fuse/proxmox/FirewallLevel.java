@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What a file of the firewall is for, and which sections, directions and options that allows. */
+@SuppressWarnings("ImmutableEnumChecker") // its collections never change
 public enum FirewallLevel {
     CLUSTER(
             "firewall/cluster\\.fw",

@@ -43,7 +43,7 @@ public final class ChangeJson {
         return json;
     }
 
-    private static ObjectNode of(ChangeHead head) {
+    public static ObjectNode of(ChangeHead head) {
         ObjectNode json =
                 JsonNodeFactory.instance
                         .objectNode()
