@@ -6,16 +6,20 @@ import java.lang.management.ManagementFactory;
 
 /**
  * Limits the time and memory that one thread spends on a piece of work. Java cannot stop a thread,
- * and an interrupt closes its files, so long loops call {@link #check}. Memory is counted as it is
- * allocated, garbage included: that bounds both the heap and the pauses of its collector.
+ * and an interrupt closes its files, so long loops call {@link #check}. Memory has two limits: what
+ * the thread allocates, garbage included, bounds the pauses of the collector; the growth of the
+ * heap keeps the process from running out of it.
  */
 public final class WorkBudget implements AutoCloseable {
     private static final ThreadLocal<WorkBudget> CURRENT = new ThreadLocal<>();
+    private static final long HEAP_LOOK_EVERY_BYTES = 1 << 20; // a look takes a lock
 
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     private long uncountedBytes = threads.getCurrentThreadAllocatedBytes();
     private final long deadlineNanos;
     private final long bytesMax;
+    private final long usedHeapBytesMax;
+    private long heapLookBytes; // what was allocated at the last look
     private String excess = ""; // kept, since the work may catch the exception
 
     /** Ends work that is beyond its budget. */
@@ -33,18 +37,23 @@ public final class WorkBudget implements AutoCloseable {
         T run() throws IOException;
     }
 
-    private WorkBudget(long deadlineNanos, long bytesMax) {
+    private WorkBudget(long deadlineNanos, long bytesMax, long keptBytesMax) {
         this.deadlineNanos = deadlineNanos;
         this.bytesMax = bytesMax;
+        long usedBytes = usedHeapBytes();
+        long halfOfFreeBytes = (Runtime.getRuntime().maxMemory() - usedBytes) / 2;
+        usedHeapBytesMax = usedBytes + Math.min(keptBytesMax, halfOfFreeBytes);
     }
 
     /**
      * Limits the calling thread until it closes the budget.
      *
      * @param deadlineNanos a value of {@link System#nanoTime}
+     * @param bytesMax that the thread may allocate
+     * @param keptBytesMax by which the used heap may grow; never more than half of what is free
      */
-    public static WorkBudget begin(long deadlineNanos, long bytesMax) {
-        WorkBudget budget = new WorkBudget(deadlineNanos, bytesMax);
+    public static WorkBudget begin(long deadlineNanos, long bytesMax, long keptBytesMax) {
+        WorkBudget budget = new WorkBudget(deadlineNanos, bytesMax, keptBytesMax);
         CURRENT.set(budget);
         return budget;
     }
@@ -79,14 +88,30 @@ public final class WorkBudget implements AutoCloseable {
     }
 
     private void require() {
-        if (excess.isEmpty() && allocatedBytes() > bytesMax) {
-            excess = "it needs more than %d MiB".formatted(bytesMax >> 20);
-        } else if (excess.isEmpty() && System.nanoTime() - deadlineNanos > 0) {
-            excess = "it takes too long";
+        if (excess.isEmpty()) {
+            excess = findExcess();
         }
         if (!excess.isEmpty()) {
             throw new Exceeded(excess);
         }
+    }
+
+    private String findExcess() {
+        long bytes = allocatedBytes();
+        if (bytes > bytesMax) {
+            return "it allocates more than %d MiB".formatted(bytesMax >> 20);
+        }
+        if (bytes - heapLookBytes >= HEAP_LOOK_EVERY_BYTES) {
+            heapLookBytes = bytes;
+            if (usedHeapBytes() > usedHeapBytesMax) {
+                return "it needs too much of the heap";
+            }
+        }
+        return System.nanoTime() - deadlineNanos > 0 ? "it takes too long" : "";
+    }
+
+    private static long usedHeapBytes() {
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
     /** Why a check has ended the work; empty if none has. */

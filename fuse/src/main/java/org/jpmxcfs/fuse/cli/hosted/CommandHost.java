@@ -53,14 +53,16 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
      * What commands may cost.
      *
      * @param time of one command, with its wait for others
+     * @param keptBytes by which the heap may grow during one command
      * @param bytes that one command may allocate
      * @param savedBytes that commands may allocate in quick succession
      * @param bytesASecond that they may allocate in the long run
      */
-    public record Limits(Duration time, long bytes, long savedBytes, long bytesASecond) {
+    public record Limits(
+            Duration time, long keptBytes, long bytes, long savedBytes, long bytesASecond) {
         /** After more time, a start of Java would have been faster. The launcher waits 2 s. */
         public static final Limits USUAL =
-                new Limits(Duration.ofMillis(1_500), 128 << 20, 1L << 30, 8 << 20);
+                new Limits(Duration.ofMillis(1_500), 96 << 20, 512 << 20, 4L << 30, 16 << 20);
     }
 
     public CommandHost(Program program, NodeView node, Limits limits) {
@@ -122,9 +124,9 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
     }
 
     private Request.Output run(Request.Run request, long deadlineNanos) throws Exception {
-        long allowedBytes =
-                Math.max(0, Math.min(allowance.available(System.nanoTime()), spareBytes()));
-        WorkBudget budget = WorkBudget.begin(deadlineNanos, Math.min(limits.bytes(), allowedBytes));
+        long allowedBytes = Math.min(limits.bytes(), allowance.available(System.nanoTime()));
+        WorkBudget budget =
+                WorkBudget.begin(deadlineNanos, Math.max(0, allowedBytes), limits.keptBytes());
         try (budget;
                 HostedRun run = HostedRun.begin(request, node)) {
             WorkBudget.check(); // it may have waited too long
@@ -138,12 +140,6 @@ public final class CommandHost implements Handlers.Handler<Request.Run, Request.
             allowance.spend(budget.allocatedBytes());
             LOG.debug("{}: {} KiB", request.words(), budget.allocatedBytes() >> 10);
         }
-    }
-
-    /** Half of the heap that is certainly free: the daemon ends when it runs out. */
-    private static long spareBytes() {
-        Runtime java = Runtime.getRuntime();
-        return (java.maxMemory() - java.totalMemory() + java.freeMemory()) / 2;
     }
 
     private int execute(Request.Run request, HostedRun run) throws Exception {

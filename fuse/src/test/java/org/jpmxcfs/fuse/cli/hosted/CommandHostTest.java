@@ -26,6 +26,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.node.NodeView;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.WorkBudget;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,7 +47,7 @@ class CommandHostTest {
                     new Handlers());
 
     private CommandHost.Limits limits =
-            new CommandHost.Limits(Duration.ofMinutes(5), 64 * MIB, 1_000 * MIB, 0);
+            new CommandHost.Limits(Duration.ofMinutes(5), Long.MAX_VALUE, 64 * MIB, 1_000 * MIB, 0);
     private CommandHost host;
     private Body body = command -> {};
 
@@ -80,6 +81,12 @@ class CommandHostTest {
             note("done");
             exitStatus = 3;
         }
+    }
+
+    /** A command gets only half of the heap that is free. */
+    @BeforeEach
+    void collectGarbage() {
+        System.gc();
     }
 
     @Test
@@ -137,6 +144,14 @@ class CommandHostTest {
     }
 
     @Test
+    void shouldEndACommandThatKeepsTooMuchOfTheHeap() {
+        limits = new CommandHost.Limits(Duration.ofMinutes(5), 16 * MIB, 200 * MIB, 200 * MIB, 0);
+        body = command -> allocate(1_000);
+
+        assertRefused("too much of the heap");
+    }
+
+    @Test
     void shouldEndACommandThatPrintsTooMuch() {
         body = command -> Terminal.rawOutput().write(new byte[3 << 20]);
 
@@ -146,7 +161,9 @@ class CommandHostTest {
     @Test
     void shouldAnswerInTimeWhileACommandIsStuckAndRunNoOtherBesideIt() throws Exception {
         // given
-        limits = new CommandHost.Limits(Duration.ofMillis(300), 64 * MIB, Long.MAX_VALUE, 0);
+        limits =
+                new CommandHost.Limits(
+                        Duration.ofMillis(300), Long.MAX_VALUE, 64 * MIB, Long.MAX_VALUE, 0);
         Semaphore begun = new Semaphore(0);
         Semaphore goOn = new Semaphore(0);
         Semaphore ended = new Semaphore(0);
@@ -178,12 +195,14 @@ class CommandHostTest {
 
     @Test
     void shouldLeaveALoopOfLargeCommandsToProcessesOfTheirOwn() throws IOException {
-        limits = new CommandHost.Limits(Duration.ofMinutes(5), 64 * MIB, 70 * MIB, 0);
+        limits =
+                new CommandHost.Limits(
+                        Duration.ofMinutes(5), Long.MAX_VALUE, 64 * MIB, 70 * MIB, 0);
         body = command -> allocate(40);
 
         run();
 
-        assertRefused("it needs more than");
+        assertRefused("it allocates more than");
     }
 
     @Test
