@@ -82,6 +82,18 @@ public record OrderStatus(
         }
     }
 
+    /** What a member without a mount is there for. */
+    public enum Kind {
+        @JsonProperty("witness")
+        WITNESS,
+        @JsonProperty("standby")
+        STANDBY,
+        /** Something that only the version of the daemon knows. */
+        @JsonProperty("unknown")
+        @JsonEnumDefaultValue
+        UNKNOWN
+    }
+
     /**
      * A member as another one sees it; unknown values are null.
      *
@@ -98,7 +110,7 @@ public record OrderStatus(
      * @param clockAheadMillis how far its clock is ahead of this node's, at least; negative if it
      *     is behind
      * @param linkTrouble why this node cannot reach it; null if unknown, or if it can
-     * @param kind {@code witness} or {@code standby}; null for a node
+     * @param kind null for a node with a mount
      * @param links its addresses in the order of priority, and their state; none with Corosync
      */
     public record Member(
@@ -116,7 +128,7 @@ public record OrderStatus(
             String digest,
             Long clockAheadMillis,
             String linkTrouble,
-            String kind,
+            Kind kind,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> links) {
         /** Times of files are whole seconds, and locks live for 120. */
         private static final long CLOCK_DIFFERENCE_MILLIS_MAX = 2_000;
@@ -194,7 +206,7 @@ public record OrderStatus(
 
         /** Whether it votes without being a node of Proxmox. */
         public boolean isWitness() {
-            return "witness".equals(kind);
+            return kind == Kind.WITNESS;
         }
 
         boolean hasDigestOf(long index) {

@@ -62,7 +62,7 @@ class NodeStatusTest {
                                 "beef",
                                 6L,
                                 "late",
-                                "witness",
+                                OrderStatus.Kind.WITNESS,
                                 List.of(new OrderStatus.Link(1, "::2", false, "late"))),
                         Member.of("b", 4_000_000_000L, "", false, false, null, null));
         NodeStatus status = live(new OrderStatus(OrderStatus.Mode.RAFT, cluster, members));

@@ -48,7 +48,7 @@ public final class WebCommand extends PrintingCommand {
         LiveMount mount = LiveMount.at(mountPoint);
         if (mount.status().web() == null) {
             throw new UserException(
-                    "%s: its daemon serves no page; mount it with 'jpmxcfs mount --web %1$s'"
+                    "%s: its daemon serves no web UI; mount it with 'jpmxcfs mount --web %1$s'"
                             .formatted(mountPoint));
         }
         String code = Secret.next(new SecureRandom());

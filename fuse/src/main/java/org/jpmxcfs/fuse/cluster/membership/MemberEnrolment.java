@@ -250,7 +250,7 @@ public record MemberEnrolment(
         }
         if (used.contains(id) || conf.member(id).isPresent()) {
             throw new UserException(
-                    "node id %d is or was that of another node of cluster %s, and none is given twice; choose another --id, or none"
+                    "node id %d has been given to another node of cluster %s, and none is given twice; choose another --id, or none"
                             .formatted(Integer.toUnsignedLong(id), cluster));
         }
     }

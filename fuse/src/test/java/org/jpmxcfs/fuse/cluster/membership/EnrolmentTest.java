@@ -248,7 +248,7 @@ class EnrolmentTest {
         // when / then
         assertRefused("cluster home has a node node1 already", () -> join(taken));
         assertRefused(
-                "node id 1 is or was that of another node of cluster home",
+                "node id 1 has been given to another node of cluster home",
                 () -> joining(desk(CLOCK), CLOCK).join(token, 1, Optional.empty(), 5410));
         assertRefused(
                 "address 10.0.0.1 with port 5410 is that of node1 in cluster home",
@@ -271,7 +271,7 @@ class EnrolmentTest {
         assertTrue(desk(CLOCK).hasLeft(2));
         assertFalse(desk(CLOCK).hasLeft(3), "nothing is known of it");
         assertRefused(
-                "node id 2 is or was that of another node of cluster home, and none is given twice",
+                "node id 2 has been given to another node of cluster home, and none is given twice",
                 () -> joining(desk(CLOCK), CLOCK).join(token, 2, Optional.empty(), 5410));
         assertEquals(3, join(token).link().nodeId());
     }

@@ -41,7 +41,7 @@ class StandbyTest {
                         .filter(member -> member.name().equals("office"))
                         .findFirst()
                         .orElseThrow();
-        assertEquals("standby", seen.kind());
+        assertEquals(OrderStatus.Kind.STANDBY, seen.kind());
         assertTrue(seen.online());
         assertFalse(seen.voter());
 

@@ -136,7 +136,7 @@ class ClusterGrowthIT {
         Until.holds("a second is over", () -> Instant.now().isAfter(end));
         requireLine("has expired", cluster.join(3, brief));
         String token = cluster.invite(3);
-        requireLine("node id 1 is or was that of another node", cluster.join(3, token, "--id=1"));
+        requireLine("node id 1 has been given to another node", cluster.join(3, token, "--id=1"));
         requireLine("cannot be reached (No route to host)", cluster.join(3, astray(token)));
         cluster.join(3, token).requireSuccess();
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
@@ -31,6 +32,7 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import picocli.CommandLine.Command;
@@ -52,7 +54,7 @@ import picocli.CommandLine.Parameters;
         })
 final class SwitchEngineCommand extends PrintingCommand {
     private static final String NO_ANSWER =
-            "no answer: it runs pmxcfs or an older version of jpmxcfs, or it is overloaded";
+            "no answer; each node must run this version of jpmxcfs: check it with 'jpmxcfs status' there";
     private static final Duration CHANGED_WITHIN = Duration.ofSeconds(60);
 
     private static final Duration GONE_WITHIN = Duration.ofSeconds(30);
@@ -241,11 +243,22 @@ final class SwitchEngineCommand extends PrintingCommand {
         Predicate<NodeStatus> isDone = status -> isChanged(status) && status.quorate();
         NodeStatus now = Polling.until(CHANGED_WITHIN, () -> LiveMount.at(point).status(), isDone);
         if (!isDone.test(now)) {
-            throw new UserException(
-                    now.quorate()
-                            ? "the new engine found no majority, so the cluster kept the old one: see the log of each node, then run this again"
-                            : "the nodes have agreed on the new engine, and it accepts no changes yet: look at 'jpmxcfs cluster status' and the log of each node");
+            throw failureOfChange(now);
         }
+    }
+
+    private static RefusedException failureOfChange(NodeStatus now) {
+        if (now.quorate()) {
+            return new RefusedException(
+                    "the new engine found no quorum, so the cluster kept the old one",
+                    "run this with --dry-run, which checks each node again");
+        }
+        String why =
+                Stream.concat(now.troubles().stream(), now.notes().stream())
+                        .collect(Collectors.joining("; "));
+        return new RefusedException(
+                "the nodes have agreed on the new engine, and " + why,
+                "'jpmxcfs cluster status' shows which members are missing");
     }
 
     private boolean isChanged(NodeStatus now) {

@@ -205,9 +205,11 @@ record ClusterFacts(
                 verified.map(ClusterVerification.Result::digest).orElse(null),
                 isLinked && !isSelf ? reports.clockAheadMillis(member.id()) : null,
                 isLinked || link == null || link.fault().isEmpty() ? null : link.fault(),
-                member.kind() == Member.Kind.NODE
-                        ? null
-                        : member.kind().name().toLowerCase(Locale.ROOT),
+                switch (member.kind()) {
+                    case NODE -> null;
+                    case WITNESS -> OrderStatus.Kind.WITNESS;
+                    case STANDBY -> OrderStatus.Kind.STANDBY;
+                },
                 LinkFacts.of(
                         member, config.map(CorosyncConf::links).orElse(LinkTable.EMPTY), link));
     }
