@@ -80,12 +80,14 @@ class HistoryIT {
         assertTrue(diff.out().endsWith("-cores: 2\n"), diff::toString);
         assertFalse(isThereAfterDryRun);
         assertEquals("create   nodes/node1/" + config + "  9 bytes\n", restored.out());
-        assertEquals(restored.out() + "this was a dry run: nothing was changed\n", dry.out());
+        assertEquals(
+                restored.err() + restored.out() + "this was a dry run: nothing was changed\n",
+                dry.out());
         assertEquals("cores: 2\n", Files.readString(guest));
     }
 
     @Test
-    void shouldBringBackADirectoryAndSayWhichFileTheRulesForbid() throws Exception {
+    void shouldBringBackADirectoryAndLeaveAMigratedGuestOnItsNode() throws Exception {
         // given
         Path firewall = Files.createDirectory(daemon.mount("firewall"));
         Files.writeString(firewall.resolve("cluster.fw"), "a");
@@ -101,7 +103,7 @@ class HistoryIT {
 
         // when
         CommandRun restored = daemon.run("restore", firewall.toString(), "--at=" + then);
-        CommandRun forbidden =
+        CommandRun ofGuests =
                 daemon.run("restore", daemon.mount("nodes/node1").toString(), "--at=" + then);
 
         // then
@@ -114,10 +116,8 @@ class HistoryIT {
                 restored.out());
         assertEquals("a", Files.readString(firewall.resolve("cluster.fw")));
         assertEquals("b", Files.readString(firewall.resolve("100.fw")));
-        assertEquals(1, forbidden.status());
-        assertTrue(
-                forbidden.out().contains("this guest is configured elsewhere"),
-                forbidden::toString);
+        assertEquals(0, ofGuests.status());
+        assertTrue(ofGuests.err().contains("stays on node2"), ofGuests::toString);
         assertEquals(others, Snapshot.of(guests));
     }
 

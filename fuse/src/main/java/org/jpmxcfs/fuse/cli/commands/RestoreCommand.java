@@ -207,7 +207,8 @@ public final class RestoreCommand extends PrintingCommand {
         PrintWriter people = json.isWanted() ? err : out;
         List<PlanPreview.Item> items = PlanPreview.of(plan);
         List<String> findings = plan.newFindings().stream().map(ConfigCheck.Finding::line).toList();
-        new PlanOutput(people).preview(items, plan.notes(), findings);
+        // Scripts read the lines of the actions, so those stay alone on standard output.
+        new PlanOutput(isDry ? people : err).preview(items, plan.notes(), findings);
         if (plan.actions().isEmpty()) {
             people.println(
                     Printable.path(name)

@@ -149,6 +149,10 @@ public final class PlanPreview {
                 new Item(
                         (isDirectory ? "directory " : "file ") + Printable.path(action.path()),
                         what,
-                        isShown ? action.difference().masked().unified() : List.of()));
+                        isShown
+                                ? action.difference().masked().unified().stream()
+                                        .flatMap(String::lines)
+                                        .toList()
+                                : List.of()));
     }
 }
