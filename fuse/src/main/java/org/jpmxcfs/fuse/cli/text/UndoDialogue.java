@@ -29,8 +29,8 @@ public record UndoDialogue(
         UndoReport report = UndoReport.preview(plan);
         if (!plan.isEmpty()) {
             report.changes().forEach(change -> people.println(heading(change)));
-            new PlanOutput(people).preview(report.items(), report.notes(), report.findings());
         }
+        new PlanOutput(people).preview(report.items(), report.notes(), report.findings());
         report.skipped().forEach(one -> people.println(heading(one) + ", stays: " + one.reason()));
         people.flush();
         if (plan.isEmpty()) {

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.ChangedFile;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -109,7 +110,29 @@ public final class Undo {
                 skipped.add(new UndoPlan.Skipped(change.head(), refused.getMessage()));
             }
         }
+        withoutUser(filter).ifPresent(draft::note);
         return new UndoPlan(undone, skipped, draft.notes(), draft.plan());
+    }
+
+    /** Warns of changes in the same time that may be of the same user, as nobody is named. */
+    private Optional<String> withoutUser(ChangeFilter filter) throws IOException {
+        ChangeFilter ofAll =
+                new ChangeFilter(filter.since(), filter.until(), Optional.empty(), filter.path());
+        List<String> numbers = new ArrayList<>();
+        view.forEach(
+                ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAll),
+                change -> {
+                    Author by = change.head().by();
+                    if (!by.isKnown() || (by.isApiWorker() && by.apiUser().isEmpty())) {
+                        numbers.add(Long.toString(change.head().number()));
+                    }
+                    return true;
+                });
+        return numbers.isEmpty() || filter.by().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "changes whose user is unknown are not selected: "
+                                + String.join(", ", numbers));
     }
 
     private Change find(long number) throws IOException {

@@ -73,6 +73,11 @@ final class UndoBench implements AutoCloseable {
         return task(user, "edit", files -> files.replace(path, Names.toBytes(text)));
     }
 
+    /** As a node of pmxcfs does it. */
+    void saveWithoutAuthor(String path) throws IOException {
+        node.filesBy(Author.UNKNOWN).replace(path, new byte[1]);
+    }
+
     String text(String path) throws IOException {
         return files().read(path).map(Names::ofBytes).orElse("(missing)");
     }

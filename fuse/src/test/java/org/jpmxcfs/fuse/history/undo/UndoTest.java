@@ -174,6 +174,7 @@ class UndoTest {
         long overtaken = bench.save(agent, OPTIONS, "keyboard: it\nlanguage: fr\n");
         bench.save("ben@pve", OPTIONS, "keyboard: it\nlanguage: en\n");
         bench.save(agent, STORAGES, "dir: junk\n\tpath /junk\n");
+        bench.saveWithoutAuthor("of-nobody");
         ChangeFilter filter =
                 new ChangeFilter(
                         Optional.of(Moment.after(start)),
@@ -185,6 +186,7 @@ class UndoTest {
 
         assertEquals("keyboard: de\nlanguage: en\n", bench.text(OPTIONS));
         assertFalse(bench.tree().containsKey(STORAGES));
+        assertContains("user is unknown are not selected", report.notes().toString());
         assertEquals(
                 List.of(overtaken),
                 report.skipped().stream().map(UndoReport.Listed::number).toList());
