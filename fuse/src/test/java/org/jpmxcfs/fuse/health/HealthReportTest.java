@@ -86,6 +86,18 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldWarnOfAViewThatIsNotKept() throws Exception {
+        add("{'quorate':true,'journal':{'viewTrouble':'the disk is full'}}");
+
+        assertEquals(
+                List.of(
+                        new Finding(
+                                Level.WARNING,
+                                "the view of the history is not up to date: the disk is full")),
+                report.findings());
+    }
+
+    @Test
     void shouldWarnOfAReaderThatKeepsOldEntries() throws Exception {
         add("{'quorate':true,'journal':{'retentionTrouble':'process 7 reads them'}}");
 

@@ -90,8 +90,11 @@ final class ChangeRecorder {
         if (saysMore(entry.by(), change.by)) {
             change.attributeTo(entry.by());
         }
+        if (change.number != change.id) {
+            database.run("DELETE FROM change_log WHERE id = ?", change.id);
+        }
         database.run(
-                "INSERT OR REPLACE INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
                 change.id,
                 change.number,
                 change.timeMillis,

@@ -36,6 +36,7 @@ final class ViewIds {
 
     private final DerivedDatabase database;
     private final Map<Row, Long> cached = new HashMap<>();
+    private final Map<String, Long> texts = new HashMap<>();
 
     ViewIds(DerivedDatabase database) {
         this.database = database;
@@ -50,9 +51,15 @@ final class ViewIds {
     }
 
     long text(String text) throws IOException {
-        return text.length() > CACHED_CHARS_MAX
-                ? stored(TEXTS, text.hashCode(), text)
-                : cached(TEXTS, text.hashCode(), text);
+        Long id = texts.get(text);
+        if (id == null) {
+            id = stored(TEXTS, text.hashCode(), text);
+            if (text.length() <= CACHED_CHARS_MAX) {
+                makeRoom();
+                texts.put(text, id);
+            }
+        }
+        return id;
     }
 
     long author(Author by) throws IOException {
@@ -62,15 +69,20 @@ final class ViewIds {
     /** Frees the memory of the numbers that were looked up. */
     void forget() {
         cached.clear();
+        texts.clear();
+    }
+
+    private void makeRoom() {
+        if (cached.size() + texts.size() >= CACHED_MAX) {
+            forget();
+        }
     }
 
     private long cached(Table table, Object... values) throws IOException {
         Row row = new Row(table, List.of(values));
         Long id = cached.get(row);
         if (id == null) {
-            if (cached.size() == CACHED_MAX) {
-                forget();
-            }
+            makeRoom();
             id = stored(table, values);
             cached.put(row, id);
         }
