@@ -3,9 +3,13 @@ package org.jpmxcfs.fuse.history;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,6 +25,7 @@ import org.jpmxcfs.materializer.history.Selection;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * The differences of a file, or of all files below a directory, between two moments.
@@ -91,6 +96,33 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
             comparison.add(before, after, bytesMax);
             return comparison;
         }
+    }
+
+    /** Files in which a guest that has migrated is one file, and not a deleted and a new one. */
+    public static List<FileDifference> withMigrations(List<FileDifference> files) {
+        Map<Long, FileDifference> left = new HashMap<>();
+        for (FileDifference file : files) {
+            GuestPath guest = GuestPath.parse(file.pathBefore());
+            if (guest != null && file.after() == null) {
+                left.put(guest.id(), file);
+            }
+        }
+        List<FileDifference> joined = new ArrayList<>();
+        Set<String> leftPaths = new HashSet<>();
+        for (FileDifference file : files) {
+            GuestPath guest = file.before() == null ? GuestPath.parse(file.pathAfter()) : null;
+            FileDifference old = guest == null ? null : left.get(guest.id());
+            if (old == null) {
+                joined.add(file);
+            } else {
+                joined.add(
+                        new FileDifference(
+                                old.pathBefore(), old.before(), file.pathAfter(), file.after()));
+                leftPaths.add(old.pathBefore());
+            }
+        }
+        joined.removeIf(file -> file.after() == null && leftPaths.contains(file.pathBefore()));
+        return joined;
     }
 
     public static void requireOrder(long first, long last) throws UserException {

@@ -38,6 +38,12 @@ public record TimeText(InstantSource clock, ZoneId zone) {
                     .appendFraction(ChronoField.MILLI_OF_SECOND, 0, 3, true)
                     .toFormatter(Locale.ROOT);
 
+    private static final DateTimeFormatter TWELVE_HOURS =
+            new DateTimeFormatterBuilder()
+                    .parseCaseInsensitive()
+                    .appendPattern("h[:mm][ ]a")
+                    .toFormatter(Locale.US);
+
     private static final DateTimeFormatter PRESENT =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss zzz", Locale.ROOT);
 
@@ -54,7 +60,8 @@ public record TimeText(InstantSource clock, ZoneId zone) {
     }
 
     private Instant any(String text) {
-        String plain = text.strip().toLowerCase(Locale.ROOT);
+        // A period stands for its beginning, and nobody would want to miss an early change.
+        String plain = text.strip().toLowerCase(Locale.ROOT).replace("this morning", "today");
         return relative(plain)
                 .or(() -> parsed(text.strip(), t -> OffsetDateTime.parse(t).toInstant()))
                 .or(() -> local(plain))
@@ -144,7 +151,8 @@ public record TimeText(InstantSource clock, ZoneId zone) {
     }
 
     private static Optional<LocalTime> timeOfDay(String word) {
-        return parsed(word, w -> LocalTime.parse(w, TIME_OF_DAY));
+        return parsed(word, w -> LocalTime.parse(w, TIME_OF_DAY))
+                .or(() -> parsed(word, w -> LocalTime.parse(w, TWELVE_HOURS)));
     }
 
     private static <T> Optional<T> parsed(String text, Function<String, T> parser) {

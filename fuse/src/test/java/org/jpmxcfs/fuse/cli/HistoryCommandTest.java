@@ -447,6 +447,13 @@ class HistoryCommandTest {
     }
 
     @Test
+    void shouldCountAMigratedGuestAsOneFile() {
+        assertEquals(
+                "ADDED  REMOVED  FILE\n    1        1  nodes/{a => b}/qemu-server/100.conf\n",
+                run("diff", ".", "--from=8", "--to=10", "--stat").out());
+    }
+
+    @Test
     void shouldMarkWhatWasRefusedInADump() {
         // when
         List<String> lines = run("journal", "dump", "--from=11").out().lines().toList();

@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.ViewAccess;
+import org.jpmxcfs.fuse.cli.text.ChangeOutput;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
@@ -87,7 +88,11 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
             note("nothing differs");
         } else if (isStat) {
             Facts.printTable(
-                    files.stream().map(Stat::of).toList(), out, "added", "removed", "file");
+                    Comparison.withMigrations(files).stream().map(Stat::of).toList(),
+                    out,
+                    "added",
+                    "removed",
+                    "file");
         } else {
             boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
             files.stream()
@@ -154,9 +159,18 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
             // The first two lines name the file; the only one of a binary file does, too.
             List<String> changes = file.unified().stream().skip(2).toList();
             return new Stat(
-                    Printable.path(file.after() == null ? file.pathBefore() : file.pathAfter()),
+                    name(file),
                     changes.stream().filter(line -> line.startsWith("+")).count(),
                     changes.stream().filter(line -> line.startsWith("-")).count());
+        }
+
+        private static String name(FileDifference file) {
+            String before = Printable.path(file.pathBefore());
+            String after = Printable.path(file.pathAfter());
+            if (file.before() == null || file.after() == null || before.equals(after)) {
+                return file.after() == null ? before : after;
+            }
+            return ChangeOutput.move(before, after);
         }
     }
 }

@@ -163,7 +163,7 @@ public final class ChangeOutput {
     }
 
     /** Both paths, with what they have in common once, such as {@code nodes/{a => b}/lxc}. */
-    static String move(String from, String to) {
+    public static String move(String from, String to) {
         int start = 0;
         int shorter = Math.min(from.length(), to.length());
         for (int i = 0; i < shorter && from.charAt(i) == to.charAt(i); i++) {
