@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +42,7 @@ public final class FirewallFile {
     private final Map<Integer, FirewallRule> rules = new TreeMap<>(); // by line
     private final Map<Integer, String> ignored = new TreeMap<>();
     private final Map<Integer, String> redefined = new TreeMap<>();
+    private final Set<String> membersOfSet = new HashSet<>(); // of the one that is being read
 
     /** A new TCP connection that the firewall lets through or stops. */
     public record Connection(Direction direction, InetAddress from, InetAddress to, int port) {}
@@ -62,7 +65,7 @@ public final class FirewallFile {
     }
 
     /** A member of a set, or what is excluded from it. */
-    private record Entry(boolean isExcluded, String written, AddressRange addresses) {}
+    private record Entry(boolean isExcluded, AddressRange addresses) {}
 
     private FirewallFile(FirewallLevel level, Optional<FirewallFile> cluster) {
         this.level = level;
@@ -123,6 +126,7 @@ public final class FirewallFile {
             return "its name is 2 to %d letters, digits, - and _, with a letter first"
                     .formatted(lengthMax);
         }
+        membersOfSet.clear();
         List<?> earlier =
                 isSet ? sets.put(name, new ArrayList<>()) : groups.put(name, new ArrayList<>());
         if (earlier != null && !earlier.isEmpty()) {
@@ -184,10 +188,10 @@ public final class FirewallFile {
                 }
                 String written =
                         member.replaceFirst(network.get().size() == 4 ? "/32$" : "/128$", "");
-                if (sets.get(name).stream().anyMatch(entry -> entry.written().equals(written))) {
+                if (!membersOfSet.add(written)) {
                     return "the set has this member already";
                 }
-                sets.get(name).add(new Entry(isExcluded, written, network.get()));
+                sets.get(name).add(new Entry(isExcluded, network.get()));
             }
             case "group", "rules" -> {
                 FirewallRule rule = FirewallRule.parse(content, this, section.equals("group"));
