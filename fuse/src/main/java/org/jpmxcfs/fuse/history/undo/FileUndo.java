@@ -123,9 +123,11 @@ record FileUndo(
         boolean isAsLeft = RestorationPlan.isSame(path, present.orElse(null), after.orElse(null));
         Reversal reversal =
                 FileReversal.of(new Versions(path, before, after, isAsLeft ? after : present));
+        // A node without this file may have left its cluster, and would look for it again.
         if (path.equals(CorosyncConf.PATH)
                 && !named.equals(Optional.of(path))
-                && RestorationPlan.haveOtherMembers(present, reversal.content())) {
+                && (present.isEmpty()
+                        || RestorationPlan.haveOtherMembers(present, reversal.content()))) {
             throw new RefusedException(
                     "it changed the members of the cluster",
                     "use 'jpmxcfs cluster', or name the file: 'jpmxcfs restore %s --undo=%d'"

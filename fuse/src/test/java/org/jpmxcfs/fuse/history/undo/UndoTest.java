@@ -91,6 +91,19 @@ class UndoTest {
     }
 
     @Test
+    void shouldNotReturnToAClusterThatTheNodeHasLeftUnlessItsFileIsNamed() throws IOException {
+        String path = "corosync.conf";
+        String conf = "nodelist {\n  node {\n    name: a\n    nodeid: 1\n  }\n}\n";
+        bench.save(path, conf);
+        long left = bench.task("anna@pve", "separate", files -> files.delete(path));
+
+        assertContains("it changed the members of the cluster", bench.refusal(left));
+
+        bench.carryOut(bench.plan(undo -> undo.of(left, new Subject.OfPath(path))));
+        assertEquals(conf, bench.text(path));
+    }
+
+    @Test
     void shouldMergeStoragesWhoseListsProxmoxHasReordered() throws IOException {
         String form = "dir: one\n%s\tcontent %s\n\ndir: two\n\tcontent %s\n%s";
         bench.save(STORAGES, form.formatted("", "images,iso", "backup,iso", ""));
