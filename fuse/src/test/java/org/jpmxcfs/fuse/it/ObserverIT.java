@@ -241,18 +241,11 @@ class ObserverIT {
         assertEquals("dir: local\n", Files.readString(served("storage.cfg")));
 
         // when pmxcfs is killed, and starts again
-        machine.descendants()
-                .filter(child -> child.info().command().equals(Optional.of(PEER)))
-                .forEach(ProcessHandle::destroyForcibly);
+        killPmxcfs();
         Until.holds("dead", () -> run(launcher("health")).out().contains("start pve-cluster"));
         assertTrue(jpmxcfs("history").contains("storage local"));
         run("umount", "/etc/pve").requireSuccess();
-        started.add(
-                new ProcessBuilder(command(PEER, "-l", "-f"))
-                        .redirectErrorStream(true)
-                        .redirectOutput(root.resolve("pmxcfs.log").toFile())
-                        .start());
-        Until.holds("pmxcfs again", () -> Files.exists(served(".version")));
+        startPmxcfs("-l", "-f");
         Files.writeString(served("after"), "x");
 
         // then
@@ -266,6 +259,43 @@ class ObserverIT {
         observer.destroy();
         assertEquals(0, observer.waitFor());
         assertTrue(run(launcher("health")).out().contains("systemctl start jpmxcfs-observe"));
+    }
+
+    @Test
+    void shouldNotBeHealthyWhilePmxcfsHasNoQuorum() throws Exception {
+        // given a node of a cluster, without Corosync
+        Files.writeString(served("corosync.conf"), "totem {\n  config_version: 1\n}\n");
+        killPmxcfs();
+        run("umount", "--lazy", "/etc/pve").requireSuccess();
+        startPmxcfs("-f");
+
+        // when
+        observe();
+
+        // then
+        CommandRun health = run(launcher("health"));
+        assertEquals(2, health.status(), health::toString);
+        assertTrue(health.out().contains("pmxcfs has no quorum"), health::toString);
+    }
+
+    private void killPmxcfs() {
+        for (ProcessHandle child : machine.descendants().toList()) {
+            if (child.info().command().equals(Optional.of(PEER))) {
+                child.destroyForcibly();
+            }
+        }
+        Until.holds("the end of pmxcfs", () -> !Files.exists(served(".version")));
+    }
+
+    private void startPmxcfs(String... options) throws IOException {
+        List<String> command = command(PEER);
+        command.addAll(List.of(options));
+        started.add(
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(root.resolve("pmxcfs.log").toFile())
+                        .start());
+        Until.holds("pmxcfs again", () -> Files.exists(served(".version")));
     }
 
     @Test

@@ -46,6 +46,14 @@ final class ApiNode implements AutoCloseable {
         return nowMillis;
     }
 
+    long lastIndex() {
+        return node.lastIndex();
+    }
+
+    boolean has(Location file) {
+        return node.materializer.tree().find(file) != null;
+    }
+
     /** Lets time pass, in which the daemon looks for users. */
     void pass(long millis) throws IOException {
         for (long left = millis; left > 0; left -= LOOK_MILLIS) {

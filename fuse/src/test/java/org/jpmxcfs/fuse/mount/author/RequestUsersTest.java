@@ -128,8 +128,8 @@ class RequestUsersTest {
         node.save(1, task, "user.cfg", "");
 
         // then
-        String shown = String.join("\n", node.history("--steps"));
-        assertTrue(shown.matches("(?s).* terraform@pve!production/.* API/.* HA/.*"), shown);
+        String shown = String.join("\n", node.history());
+        assertTrue(shown.matches("(?s).* terraform@pve!production .* API .* HA .*"), shown);
         assertEquals(List.of(), node.history("--json", "--by=root"));
         assertEquals(1, node.history("--json", "--by=terraform@pve").size());
         assertTrue(node.history("--json").get(0).contains("\"PUT /access/acl\""));

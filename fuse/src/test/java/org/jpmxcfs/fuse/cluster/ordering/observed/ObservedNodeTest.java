@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -282,6 +283,27 @@ class ObservedNodeTest {
 
         // then
         assertEquals(Optional.empty(), observer.trouble());
+    }
+
+    @Test
+    void shouldCatchUpWhenOnlyTheMountShowsThatPmxcfsHasMovedOn() throws Exception {
+        // given
+        observer.close();
+        peer.close();
+        Path other = Files.copy(database, directory.resolve("other.db"));
+        try (PeerDatabase ahead = new PeerDatabase(other, WRITER)) {
+            ahead.create(0, "storage.cfg");
+        }
+        begin();
+
+        // when the database changes without a trace in any log
+        Files.write(database, Files.readAllBytes(other), StandardOpenOption.WRITE);
+        Files.writeString(mount.resolve(".version"), "{}");
+        Files.createFile(mount.resolve("storage.cfg"));
+
+        // then
+        Until.holds("caught up", () -> node.materializer.tree().find("storage.cfg") != null);
+        assertTrue(history("--steps").contains("changed unnoticed"));
     }
 
     @Test
