@@ -262,7 +262,7 @@ run_in_checkout() {
     fi
 }
 
-# Writes a Debian package and a tarball into the directory $1, and prints their paths.
+# Writes the Debian packages and a tarball into the directory $1, and prints their paths.
 make_packages() {
     local directory=${1:-.} version architecture made
     [[ $directory != -V && $directory != --version ]] || exec "$self" --version
@@ -284,6 +284,8 @@ make_packages() {
     if command -v dpkg-deb >/dev/null; then
         made=("$directory/jpmxcfs_${version}_$architecture.deb" "${made[@]}")
         JAVA_HOME=$java_home "$root/fuse/src/deb/make" "$app" "${made[0]}"
+        made+=("$directory/jpmxcfs-proxmox-ui_${version}_all.deb")
+        "$root/fuse/src/proxmox-ui/make" "$version" "${made[2]}"
     fi
     if ((EUID == 0)); then
         chown --reference="$directory" -- "${made[@]}"

@@ -149,7 +149,8 @@ public final class Main implements CommandHost.Program {
     @Command(
             name = "package",
             description = {
-                "Build a Debian package and a tarball (in a checkout of the sources only).",
+                "Build Debian packages and a tarball (in a checkout of the sources only).",
+                "The second package adds a History tab to Proxmox's web interface.",
                 "As root it first installs what the build needs."
             },
             footer = {"  fuse/bin/jpmxcfs package /tmp", "  apt install /tmp/jpmxcfs_*.deb"})
@@ -158,7 +159,7 @@ public final class Main implements CommandHost.Program {
                             paramLabel = "DIRECTORY",
                             arity = "0..1",
                             description =
-                                    "Where both files are written (default: the current directory).")
+                                    "Where the files are written (default: the current directory).")
                     Path directory)
             throws UserException {
         throw withoutSources("package");

@@ -5,8 +5,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.fuse.health.Health;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.ViewProgress;
+import org.jpmxcfs.fuse.tab.TabChanges;
+import org.jpmxcfs.fuse.tab.TabQuery;
+import org.jpmxcfs.fuse.tab.TabUndo;
+import org.jpmxcfs.fuse.tab.TabUser;
 
 /**
  * What a daemon can be asked. The names of requests and of their components are a format: commands
@@ -78,6 +83,18 @@ public sealed interface Request<R extends Record> {
             return Duration.ofSeconds(15);
         }
     }
+
+    /** Asks for the changes that the History tab shows a user of Proxmox. */
+    @JsonTypeName("tab-changes")
+    record ListForTab(TabUser user, TabQuery query) implements Request<TabChanges> {}
+
+    /** Asks how the History tab can undo a change of a guest. Nothing is changed. */
+    @JsonTypeName("tab-undo")
+    record PlanForTab(TabUser user, long guest, long change) implements Request<TabUndo> {}
+
+    /** Asks for the findings of {@code check}, for the History tab. */
+    @JsonTypeName("tab-findings")
+    record CheckForTab(TabUser user) implements Request<Findings> {}
 
     /** Shows the tree read-only in a further directory, for members of a group. */
     @JsonTypeName("mount-read-only")

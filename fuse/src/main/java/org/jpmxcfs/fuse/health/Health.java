@@ -8,4 +8,12 @@ import java.util.List;
  * @param level that of the worst reason
  * @param reasons the worst first; those of level OK are remarks
  */
-public record Health(HealthReport.Level level, List<HealthReport.Finding> reasons) {}
+public record Health(HealthReport.Level level, List<HealthReport.Finding> reasons) {
+    /** The verdict with a further reason. */
+    public Health withWarning(String text) {
+        HealthReport report = new HealthReport();
+        reasons.forEach(reason -> report.add(reason.level(), reason.text()));
+        report.add(HealthReport.Level.WARNING, text);
+        return report.verdict();
+    }
+}

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.baseline.BaselineMonitor;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
 import org.jpmxcfs.fuse.history.trial.TrialWatch;
+import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.http.MetricsServer;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
@@ -43,11 +44,14 @@ import org.jpmxcfs.fuse.proxmox.check.FindingsFile;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.tab.HistoryTab;
+import org.jpmxcfs.fuse.tab.TabWatch;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.qb.QbConfig;
 import org.slf4j.Logger;
@@ -72,6 +76,7 @@ final class NodeServices extends NodePart {
     private final Optional<ChangeReporter> reporter;
     private final Optional<Page> page;
     private final Optional<RetriedServer> metrics;
+    private final TabWatch tabWatch = new TabWatch(TabWatch.SCRIPT);
     private final Handlers handlers = new Handlers();
     private final ControlServer control;
     private Optional<ToolsServer> tools = Optional.empty();
@@ -149,7 +154,39 @@ final class NodeServices extends NodePart {
                 Request.CheckAddresses.class,
                 request ->
                         new Request.Unreached(engine.ordering().obstaclesAt(request.addresses())));
+        addTabHandlers(tree);
         handlers.requireComplete();
+    }
+
+    private void addTabHandlers(SharedFiles tree) {
+        HistoryTab tab =
+                new HistoryTab(
+                        config.nodeName(),
+                        config.data(),
+                        tree,
+                        this::viewForTab,
+                        HistoryTab.WORK_MAX);
+        handlers.answer(
+                Request.ListForTab.class, request -> tab.changes(request.user(), request.query()));
+        handlers.answer(
+                Request.PlanForTab.class,
+                request -> tab.undo(request.user(), request.guest(), request.change()));
+        handlers.answer(
+                Request.CheckForTab.class,
+                request ->
+                        HistoryTab.findings(
+                                request.user(),
+                                () -> StatusJson.read(findings.content(), Findings.class)));
+    }
+
+    /** An observer that has lost track may take a guest for the earlier one with its id. */
+    private HistoryView viewForTab(ProgressListener progress) throws IOException {
+        if (config.observed().isPresent() && engine.ordering().sequencer().trouble().isPresent()) {
+            throw new RefusedException(
+                    "the history on %s is not up to date".formatted(config.nodeName()),
+                    "see 'jpmxcfs health' there");
+        }
+        return storage.view().open(progress);
     }
 
     /** Starts all services; the mount answers when this returns. */
@@ -165,6 +202,9 @@ final class NodeServices extends NodePart {
         reporter.ifPresent(ChangeReporter::start);
         storage.tree().listeners().add(trials);
         trials.start();
+        if (isOfSystem()) {
+            started(tabWatch).start();
+        }
         if (metrics.isPresent()) {
             engine.metrics().orElseThrow().addStatus(this::status);
             started(metrics.get()).start();
@@ -238,9 +278,17 @@ final class NodeServices extends NodePart {
     }
 
     private Health health(SharedFiles tree) {
-        boolean isOfSystem = config.place().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
-        return HealthCheck.of(
-                status(), isOfSystem, tree, StatusJson.find(findings.content(), Findings.class));
+        Health health =
+                HealthCheck.of(
+                        status(),
+                        isOfSystem(),
+                        tree,
+                        StatusJson.find(findings.content(), Findings.class));
+        return tabWatch.warning().map(health::withWarning).orElse(health);
+    }
+
+    private boolean isOfSystem() {
+        return config.place().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
     }
 
     private Request.WebAddress allowLogin(Request.AllowLogin request) throws RefusedException {

@@ -61,7 +61,10 @@ class PackageIT {
 
         // then
         List<String> files = made.requireSuccess().out().lines().toList();
-        assertEquals(2, files.size(), made::toString);
+        assertEquals(3, files.size(), made::toString);
+        assertEquals(
+                "jpmxcfs-proxmox-ui\n",
+                CommandRun.of("dpkg-deb", "--field", files.get(2), "Package").out());
         assertTrue(made.err().endsWith("apt install " + files.get(0) + "\n"), made::toString);
         String version = CommandRun.of("dpkg-deb", "--field", files.get(0), "Version").out();
         installRunAndRemove(files.get(0), version.strip());

@@ -1,0 +1,52 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.util.Locale;
+import java.util.Objects;
+
+/**
+ * Selects the changes of one tab. 0 and the empty text stand for no limit.
+ *
+ * @param guest the id of a guest that exists
+ * @param user a part of the name that the tab shows
+ * @param setting a part of the name of a setting
+ * @param since in seconds since 1970, as {@code until}
+ * @param before only changes with a lower number
+ * @param destroyed only the destructions of guests
+ * @param limit how many changes
+ */
+public record TabQuery(
+        long guest,
+        String node,
+        String user,
+        String setting,
+        long since,
+        long until,
+        long before,
+        boolean destroyed,
+        int limit) {
+    private static final int LIMIT_DEFAULT = 50;
+    private static final int LIMIT_MAX = 200;
+
+    public TabQuery {
+        node = Objects.requireNonNullElse(node, "");
+        user = Objects.requireNonNullElse(user, "");
+        setting = Objects.requireNonNullElse(setting, "");
+        limit = limit <= 0 ? LIMIT_DEFAULT : Math.min(limit, LIMIT_MAX);
+    }
+
+    boolean wantsUser(String shown) {
+        return contains(shown, user);
+    }
+
+    boolean wantsSetting(String name) {
+        return contains(name, setting);
+    }
+
+    boolean wantsTime(long seconds) {
+        return until == 0 || seconds <= until;
+    }
+
+    private static boolean contains(String text, String part) {
+        return text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
+    }
+}

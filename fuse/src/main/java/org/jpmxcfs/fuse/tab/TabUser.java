@@ -1,0 +1,72 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * A user of Proxmox who asks. Proxmox has checked the login and computed the privileges.
+ *
+ * @param name such as {@code alice@pve}, or {@code alice@pve!ci} for a token
+ * @param privileges by path, with inheritance and pools applied. A path that is left out has none.
+ */
+public record TabUser(String name, Map<String, Set<String>> privileges) {
+    private static final String GUESTS = "/vms/";
+
+    /** No guest has this id, so it has only the privileges that all guests inherit. */
+    private static final String ANY_GUEST = GUESTS + 0;
+
+    private static final String VM_AUDIT = "VM.Audit";
+    private static final String SYS_AUDIT = "Sys.Audit";
+
+    public TabUser {
+        name = Objects.requireNonNullElse(name, "");
+        privileges = Objects.requireNonNullElse(privileges, Map.of());
+    }
+
+    boolean isRoot() {
+        return name.equals("root@pam");
+    }
+
+    /** Whether a user of the API is this one, or one of its tokens. */
+    boolean owns(String apiUser) {
+        return !apiUser.isEmpty() && (apiUser.equals(name) || apiUser.startsWith(name + '!'));
+    }
+
+    boolean auditsGuest(long id) {
+        return has(GUESTS + id, VM_AUDIT);
+    }
+
+    /** Whether guests inherit the privilege, and none is an exception. */
+    boolean auditsAllGuests() {
+        return has(ANY_GUEST, VM_AUDIT)
+                && privileges.keySet().stream()
+                        .allMatch(path -> !path.startsWith(GUESTS) || has(path, VM_AUDIT));
+    }
+
+    boolean auditsNode(String node) {
+        return has("/nodes/" + node, SYS_AUDIT);
+    }
+
+    boolean auditsDatacenter() {
+        return has("/", SYS_AUDIT);
+    }
+
+    /** Whether the user may read all that a finding of {@code check} can name. */
+    boolean auditsEverything() {
+        return auditsAllGuests()
+                && List.of("/", "/access").stream().allMatch(path -> has(path, SYS_AUDIT))
+                && has("/storage", "Datastore.Audit")
+                && has("/sdn", "SDN.Audit");
+    }
+
+    /** Whether Proxmox's cluster log shows this user what others did. */
+    boolean readsLog() {
+        return has("/", "Sys.Syslog");
+    }
+
+    private boolean has(String path, String privilege) {
+        return privileges.getOrDefault(path, Set.of()).contains(privilege);
+    }
+}

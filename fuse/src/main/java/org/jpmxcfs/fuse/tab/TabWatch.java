@@ -1,0 +1,73 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.machine.ProgramRun;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.UserException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a script of the tab's package each minute, if that is installed. The script tells the other
+ * nodes that this one has a history, and fails if Proxmox no longer shows the tab.
+ */
+public final class TabWatch implements AutoCloseable {
+    public static final Path SCRIPT = Path.of("/usr/share/jpmxcfs-proxmox-ui/watch.pl");
+
+    private static final Logger LOG = LoggerFactory.getLogger(TabWatch.class);
+    private static final Duration RUN_EVERY = Duration.ofMinutes(1);
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+    private static final long RUN_SECONDS_MAX = 20;
+
+    private final Path script;
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "tab-watch",
+                    RUN_EVERY.toNanos(),
+                    this::look,
+                    (reason, cause) -> LOG.warn("the History tab does not work: {}", reason));
+
+    public TabWatch(Path script) {
+        this.script = script;
+    }
+
+    /** The first look comes a little later, when Proxmox's tools can connect. */
+    public void start() {
+        task.startAfter(LOOK_EVERY.toNanos());
+    }
+
+    /** What {@code health} says; empty if the tab works or is not installed. Any thread. */
+    public Optional<String> warning() {
+        return task.trouble().isEmpty() || Files.notExists(script)
+                ? Optional.empty()
+                : Optional.of("the History tab does not work: " + task.trouble());
+    }
+
+    /** Looks now, in the calling thread. */
+    void attempt() {
+        task.attempt();
+    }
+
+    private long look() throws IOException {
+        if (Files.notExists(script)) {
+            return LOOK_EVERY.toNanos();
+        }
+        ProgramRun run = ProgramRun.of(List.of("perl", script.toString()), RUN_SECONDS_MAX);
+        if (run.status() != 0) {
+            // Warnings of Proxmox's modules come before the script's own line.
+            throw new UserException(
+                    run.text().lines().reduce(script + " has failed", (first, last) -> last));
+        }
+        return RUN_EVERY.toNanos();
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

@@ -1,0 +1,175 @@
+package Jpmxcfs::Routes;
+
+# The routes below /cluster/jpmxcfs. They only read. Proxmox checks the login and forwards the request; the daemon
+# decides what the user may see, from the privileges that are passed on here.
+
+use strict;
+use warnings;
+
+use JSON::PP ();
+use List::Util qw(first max);
+
+use PVE::Cluster;
+use PVE::RESTHandler;
+use PVE::RPCEnvironment;
+
+use Jpmxcfs::Daemon;
+
+use base 'PVE::RESTHandler';
+
+my @PRIVILEGES = qw(VM.Audit Sys.Audit Sys.Syslog Datastore.Audit SDN.Audit);
+
+# A daemon renews its key each minute.
+my $STALE_SECONDS = 180;
+
+sub optional {
+    my ($type, $description, %limits) = @_;
+    return { type => $type, description => $description, optional => 1, %limits };
+}
+
+my %GUEST = (vmid => { type => 'integer', minimum => 1, maximum => 999_999_999, description => 'The guest.' });
+my %CHANGE = (change => { type => 'integer', minimum => 1, maximum => 1 << 53, description => 'Its number.' });
+my %NODE = (node => { type => 'string', format => 'pve-node', description => 'The node.' });
+my %FILTERS = (
+    user => optional('string', 'A part of the name of the user.', maxLength => 128),
+    setting => optional('string', 'A part of the name of a setting.', maxLength => 128),
+    since => optional('integer', 'The earliest time, in seconds since 1970.', minimum => 0, maximum => 1 << 40),
+    until => optional('integer', 'The latest time, in seconds since 1970.', minimum => 0, maximum => 1 << 40),
+    before => optional('integer', "The value 'older' of the page before.", minimum => 0, maximum => 1 << 53),
+    limit => optional('integer', 'How many changes.', minimum => 1, maximum => 200, default => 50),
+);
+
+# The node that answers: the one that was named, else this one, else the first that has lately announced a history.
+sub source_node {
+    my (undef, undef, $parameters) = @_;
+    if (defined(my $named = $parameters->{source})) {
+        return (first { $_ eq $named } @{ PVE::Cluster::get_nodelist() })
+            // Jpmxcfs::Daemon::fail(400, 'the source is no node of this cluster');
+    }
+    return 'localhost' if Jpmxcfs::Daemon::is_here();
+    my $members = PVE::Cluster::get_members() // {};
+    my $times = PVE::Cluster::get_node_kv($Jpmxcfs::Daemon::STATUS_KEY);
+    my @nodes = grep { $members->{$_} && $members->{$_}{online} && $times->{$_} =~ /\A\d+\z/ } sort keys %$times;
+    my $newest = max(0, @$times{@nodes});
+    return (first { $times->{$_} > $newest - $STALE_SECONDS } @nodes) // 'localhost';
+}
+
+# The user of this request, with the privileges on the datacenter, its nodes, and further paths.
+sub user_with {
+    my (@paths) = @_;
+    my $environment = PVE::RPCEnvironment::get();
+    my $name = $environment->get_user();
+    my %privileges;
+    for my $path ('/', (map { "/nodes/$_" } @{ PVE::Cluster::get_nodelist() }), @paths) {
+        my $granted = $environment->permissions($name, $path);
+        my @asked = $path =~ m{\A/vms/} ? 'VM.Audit' : @PRIVILEGES;
+        $privileges{$path} = [grep { defined $granted->{$_} } @asked];
+    }
+    return { name => $name, privileges => \%privileges };
+}
+
+# No guest has the id 0: it shows what all guests inherit, and so stands for the destroyed ones.
+sub all_guests {
+    my $guests = PVE::Cluster::get_vmlist() // {};
+    return map { "/vms/$_" } 0, keys %{ $guests->{ids} // {} };
+}
+
+sub changes {
+    my ($parameters, @paths) = @_;
+    my %query = (
+        guest => 0 + ($parameters->{vmid} // 0),
+        destroyed => $parameters->{destroyed} ? JSON::PP::true : JSON::PP::false,
+        (map { ($_ => '' . ($parameters->{$_} // '')) } qw(node user setting)),
+        (map { ($_ => 0 + ($parameters->{$_} // 0)) } qw(since until before limit)),
+    );
+    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', user => user_with(@paths), query => \%query });
+}
+
+sub add_route {
+    my (%route) = @_;
+    my $source = optional('string', 'The node whose history is asked.', format => 'pve-node');
+    return __PACKAGE__->register_method({
+        %route{qw(name path description code)},
+        method => 'GET',
+        protected => 1,
+        proxyto_callback => \&source_node,
+        permissions => { check => ['perm', @{ $route{needs} }] },
+        parameters => { additionalProperties => 0, properties => { %{ $route{takes} }, source => $source } },
+        returns => { type => 'object' },
+    });
+}
+
+__PACKAGE__->register_method({
+    name => 'index',
+    path => '',
+    method => 'GET',
+    description => 'The history that jpmxcfs records.',
+    permissions => { user => 'all' },
+    parameters => { additionalProperties => 0, properties => {} },
+    returns => {
+        type => 'array',
+        items => { type => 'object', properties => {} },
+        links => [{ rel => 'child', href => '{name}' }],
+    },
+    code => sub {
+        return [map { { name => $_ } } qw(changes findings)];
+    },
+});
+
+add_route(
+    name => 'changes',
+    path => 'changes',
+    description => 'The changes in the whole datacenter, the newest first.',
+    needs => ['/', ['Sys.Audit']],
+    takes => { %FILTERS, destroyed => optional('boolean', 'Only the destructions of guests.') },
+    code => sub { changes($_[0], all_guests()) },
+);
+
+add_route(
+    name => 'node_changes',
+    path => 'nodes/{node}',
+    description => 'The changes of a node and of its guests, the newest first.',
+    needs => ['/nodes/{node}', ['Sys.Audit']],
+    takes => { %NODE, %FILTERS },
+    code => sub { changes($_[0], all_guests()) },
+);
+
+add_route(
+    name => 'guest_changes',
+    path => 'guests/{vmid}',
+    description => 'The changes of a guest since its creation, the newest first.',
+    needs => ['/vms/{vmid}', ['VM.Audit']],
+    takes => { %GUEST, %FILTERS },
+    code => sub { changes($_[0], '/vms/' . (0 + $_[0]{vmid})) },
+);
+
+add_route(
+    name => 'undo',
+    path => 'guests/{vmid}/undo',
+    description => "The requests to the guest's route 'config' that would undo a change. Nothing is changed.",
+    needs => ['/vms/{vmid}', ['VM.Audit']],
+    takes => { %GUEST, %CHANGE },
+    code => sub {
+        my ($guest, $change) = map { 0 + $_ } @{ $_[0] }{qw(vmid change)};
+        my $user = user_with("/vms/$guest");
+        return Jpmxcfs::Daemon::ask({ request => 'tab-undo', user => $user, guest => 0 + $guest, change => $change });
+    },
+);
+
+add_route(
+    name => 'findings',
+    path => 'findings',
+    description => "The findings of 'jpmxcfs check'.",
+    needs => ['/', ['Sys.Audit']],
+    takes => {},
+    code => sub {
+        my $user = user_with(qw(/access /storage /sdn), all_guests());
+        return Jpmxcfs::Daemon::ask({ request => 'tab-findings', user => $user });
+    },
+);
+
+# Last, so that an error above leaves Proxmox's API as it was. Called as a function: the class is not loaded yet, and
+# pvesh resolves its path before Perl's phase INIT.
+PVE::RESTHandler::register_method('PVE::API2::Cluster', { subclass => __PACKAGE__, path => 'jpmxcfs' });
+
+1;
