@@ -90,6 +90,9 @@ class DescriptionTest {
                     /tree         | /tree?path=nodes&numeric=true
                     /history      | /history?limit=2
                     /history      | /history?path=nodes/node1/qemu-server/100.conf&since=2
+                    /changes      | /changes?limit=3
+                    /changes      | /changes?guest=100&setting=cores
+                    /blame        | /blame?guest=100
                     /compare      | /compare?from=1
                     /compare      | /compare?path=nodes/node1/qemu-server/100.conf
                     /check        | /check

@@ -117,6 +117,10 @@ final class ServedNode implements AutoCloseable {
                 OrderStatus.alone(OrderStatus.Mode.LOCAL));
     }
 
+    SharedFiles filesBy(Author by) {
+        return files.by(by);
+    }
+
     SharedFiles files() {
         return files;
     }

@@ -19,11 +19,8 @@ import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.TimeText;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
-import org.jpmxcfs.fuse.history.view.GuestLife;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,7 +73,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                     "%s is no guest and no file with settings%s; 'jpmxcfs history -p' shows the changes of any file"
                             .formatted(Printable.line(word), at == null ? "" : " at that moment"));
         }
-        List<Blame> shown = all.stream().filter(one -> isAll || !isInternal(one.key())).toList();
+        List<Blame> shown = all.stream().filter(one -> isAll || !one.isInternal()).toList();
         if (json.isWanted()) {
             shown.forEach(one -> out.println(ChangeJson.of(one)));
             return;
@@ -84,14 +81,10 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
         if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed() && at == null) {
             note(Printable.line(of.guest() + " was destroyed; these were its last settings"));
         }
-        print(shown, subject instanceof Subject.OfGuest);
+        print(shown, subject);
     }
 
-    private static boolean isInternal(ObjectKey key) {
-        return key.isSnapshot() || key.section().startsWith("special:");
-    }
-
-    private void print(List<Blame> all, boolean isOfGuest) {
+    private void print(List<Blame> all, Subject subject) {
         TextTable table = new TextTable("CHANGE", "TIME", "BY", "SETTING", "VALUE");
         for (Blame one : all) {
             table.add(
@@ -99,26 +92,9 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                             one.setBy().map(head -> Long.toString(head.number())).orElse("-"),
                             one.setBy().map(HistoryOutput::time).orElse("-"),
                             one.setBy().map(HistoryOutput::by).orElse("-"),
-                            Printable.line(
-                                    (owner(one.key(), isOfGuest) + " " + one.setting()).strip()),
+                            Printable.line(one.label(subject)),
                             Printable.line(one.value())));
         }
         table.print(out);
-    }
-
-    /** What stands before the name of a setting: as much as tells it from the others. */
-    private static String owner(ObjectKey key, boolean isOfGuest) {
-        String section = key.section();
-        boolean isObvious = List.of(GuestLife.LOCATION, "rules", "options").contains(section);
-        String part = isObvious ? "" : section;
-        if (key.kind() == ObjectKind.GUEST_FIREWALL && isOfGuest) {
-            return ("firewall " + part).strip();
-        }
-        boolean isOnlyOne =
-                key.kind().isGuest()
-                        || key.kind().isFirewall()
-                        || key.kind() == ObjectKind.DATACENTER
-                        || key.kind() == ObjectKind.NODE;
-        return isOnlyOne ? part : key.toString();
     }
 }

@@ -24,6 +24,27 @@ public record Blame(ObjectKey key, String setting, String value, Optional<Change
     /** A row of the table {@code facts}, and the changes at its ends. */
     private record Fact(String value, long setBy, long openedBy, long closedBy) {}
 
+    /** Whether it is of a snapshot, or one that Proxmox keeps for itself. */
+    public boolean isInternal() {
+        return key.isSnapshot() || key.section().startsWith("special:");
+    }
+
+    /** The name of the setting, after as much as tells it from the others of a subject. */
+    public String label(Subject subject) {
+        String section = key.section();
+        boolean isObvious = List.of(GuestLife.LOCATION, "rules", "options").contains(section);
+        String name = ((isObvious ? "" : section) + " " + setting).strip();
+        if (key.kind() == ObjectKind.GUEST_FIREWALL && subject instanceof Subject.OfGuest) {
+            return "firewall " + name;
+        }
+        boolean isOnlyOne =
+                key.kind().isGuest()
+                        || key.kind().isFirewall()
+                        || key.kind() == ObjectKind.DATACENTER
+                        || key.kind() == ObjectKind.NODE;
+        return isOnlyOne ? name : key + " " + setting;
+    }
+
     /** The settings of a guest and its firewall, or of all objects of a file, after an entry. */
     static List<Blame> of(DerivedDatabase database, Subject subject, long index)
             throws IOException {

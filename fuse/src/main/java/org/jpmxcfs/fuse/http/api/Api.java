@@ -60,6 +60,7 @@ public final class Api implements Pages, AutoCloseable {
         TreeEndpoints tree = new TreeEndpoints(context, pastStates, guestNames);
         HistoryEndpoints history =
                 new HistoryEndpoints(pastStates, recentChanges, feed, guestNames);
+        ViewEndpoints view = new ViewEndpoints(context.view(), recentChanges::timeLimit);
         reading =
                 Map.ofEntries(
                         Map.entry("/openapi.json", request -> description()),
@@ -72,6 +73,8 @@ public final class Api implements Pages, AutoCloseable {
                         Map.entry("/tree", tree::tree),
                         Map.entry("/file", tree::file),
                         Map.entry("/history", history::history),
+                        Map.entry("/changes", view::changes),
+                        Map.entry("/blame", view::blame),
                         Map.entry("/compare", history::compare),
                         Map.entry("/watch", history::watch),
                         Map.entry("/guests/moves", history::moves),

@@ -81,11 +81,9 @@ class PageIT {
         browser.awaitText("#notices", "Brought back");
     }
 
-    /** The picture {@code page} is that of README.md, {@code docs/page.png}. */
     @Test
     void shouldShowWhoChangedAGuestAndWhat() throws IOException {
         // given
-        browser.imitate(1280, 620, "light");
         patiently(
                 () -> {
                     for (String directory : List.of("qemu-server", "lxc")) {
@@ -110,13 +108,84 @@ class PageIT {
         browser.awaitText("header.place", "web");
         browser.awaitText(".tree [aria-selected=true]", "web");
         browser.awaitText(".scale time", "today");
-        browser.photograph("page");
+
+        // when
+        browser.click(".tabs a:last-child");
+
+        // then
+        browser.awaitText(".blame li", "8192");
 
         // when
         browser.type("#search input", "dns");
 
         // then
         browser.awaitText("#found [role=option]", "201.conf");
+    }
+
+    /** The picture {@code page} is that of README.md, {@code docs/page.png}. */
+    @Test
+    void shouldListTheChangesOfAGuestBesideItsBlame() throws IOException {
+        // given
+        browser.imitate(1400, 520, "light");
+        String path = "nodes/node2/qemu-server/103.conf";
+        patiently(() -> Files.createDirectories(cluster.member(1).path(path).getParent()));
+        String guest =
+                "name: db\ncores: %d\nmemory: %d\nnet0: virtio=BC:24:11:5E:7A:01,bridge=%s\n";
+        writeOnAll(
+                path,
+                guest.formatted(2, 4096, "vmbr0"),
+                guest.formatted(4, 4096, "vmbr1"),
+                guest.formatted(4, 512, "vmbr1"));
+        String firewall = "firewall/103.fw";
+        patiently(() -> Files.createDirectories(cluster.member(1).path(firewall).getParent()));
+        writeOnAll(firewall, "[RULES]\nIN ACCEPT -p tcp -dport 5432\n");
+        browser.open(SITE + "/#/changes");
+
+        // when
+        browser.type("input[name=guest]", "103");
+
+        // then
+        browser.awaitText(".change", "vm 103 db memory 4096 -> 512");
+        browser.awaitText(".blame li", "IN ACCEPT -p tcp -dport 5432");
+        browser.photograph("page");
+        browser.imitate(400, 1100, "light");
+        browser.photograph("page-narrow");
+        assertEquals(400, browser.contentWidth());
+
+        // when
+        browser.click(".blame a[href$=memory]");
+
+        // then
+        browser.awaitNoText(".changes", "cores");
+
+        // when
+        browser.click(".undoable .undo");
+
+        // then
+        browser.awaitText("dialog", "memory 512 -> 4096");
+
+        // when
+        browser.click("dialog footer button");
+        browser.click(".change");
+
+        // then
+        browser.awaitText(".diff .added", "memory: 512");
+    }
+
+    @Test
+    void shouldLeadFromAFindingToItsPlace() throws IOException {
+        // given
+        writeOnAll("user.cfg", "pool:lost::999::\n");
+        browser.open(SITE + "/#/files");
+        browser.open(SITE + "/#/");
+        browser.awaitText(".findings", "999");
+        browser.photograph("findings");
+
+        // when
+        browser.click(".findings a[href*='user.cfg']");
+
+        // then
+        browser.awaitText(".content", "pool:lost");
     }
 
     /** A private key outside of {@code priv/}, and the directory of all secrets. */

@@ -1,35 +1,49 @@
-/** A list of edits: when, what, where and who; each leads to what it did. */
+/** A list of changes in the words of `jpmxcfs history`; each leads to what it did. */
 import { html, nothing } from '../lib/lit-html.js';
 import { repeat } from '../lib/directives/repeat.js';
 import { address } from '../route.js';
 import { clock, day, moment } from '../text.js';
 import { undoButton } from './undo.js';
 
-/** Edits under the days that they were made on. */
-export function changeList(edits) {
+/** Changes, as /changes tells them, under the days that they were made on. */
+export function changeList(changes) {
   let lastDay;
   return html`
     <ol class="changes">
-      ${repeat(edits, edit => edit.index, edit => {
-        const heading = day(edit.timeMillis);
+      ${repeat(changes, change => change.firstIndex, change => {
+        const heading = day(change.timeMillis);
         const isNew = heading !== lastDay;
         lastDay = heading;
-        return html`${isNew ? html`<li class="day">${heading}</li>` : nothing}${changeRow(edit)}`;
+        return html`${isNew ? html`<li class="day">${heading}</li>` : nothing}${changeRow(change)}`;
       })}
     </ol>`;
 }
 
-function changeRow(edit) {
+function changeRow(change) {
   return html`
     <li class="undoable">
-      <a class="change" href=${address('files', edit.path, { to: edit.index })}>
-        <time datetime=${new Date(edit.timeMillis).toISOString()}>${clock(edit.timeMillis)}</time>
-        <span class="mark ${edit.word}">${edit.word}</span>
-        ${pathText(edit.path, edit.guestName)}
-        <span class="who">${author(edit)}</span>
+      <a class="change" href=${differenceAddress(change)}>
+        <time datetime=${new Date(change.timeMillis).toISOString()}>${clock(change.timeMillis)}</time>
+        <span class="summary">${change.summary.map(({ object, what }) => html`<span><b>${object}</b> ${what}</span>`)}</span>
+        <span class="who">${signature(change)} #${change.index}</span>
       </a>
-      ${undoButton(edit.index)}
+      ${undoButton(change.index)}
     </li>`;
+}
+
+/** The difference of the one file of a change; of several, that of the guest among them, else that of the tree. */
+function differenceAddress({ files, firstIndex, index }) {
+  const pathOf = file => file.pathAfter ?? file.pathBefore;
+  const guests = files.filter(file => isGuestPath(pathOf(file)));
+  const [file] = [files, guests].find(some => some.length === 1) ?? [];
+  return file
+    ? address('files', pathOf(file), { from: file.indexBefore, to: file.indexAfter })
+    : address('files', '', { from: firstIndex - 1, to: index });
+}
+
+/** Whether a path is that of a guest's configuration. */
+export function isGuestPath(path) {
+  return /^nodes\/[^/]+\/(qemu-server|lxc)\/\d+\.conf$/.test(path);
 }
 
 /** A path with its last name standing out, and the name of the guest that the file configures. */
@@ -54,6 +68,11 @@ export function author({ by, nodeName }) {
     return node ? html`<b>${node}</b>` : 'unknown';
   }
   return html`<b>${by.user}</b>${by.program && ` with ${by.program}`}${node && ` on ${node}`}`;
+}
+
+/** Who made a change of /changes or /blame, and on which node. */
+export function signature({ author: name, nodeName }) {
+  return author({ by: name && { user: name }, nodeName });
 }
 
 /** The name of who made an edit, else of the node that it was made on. */

@@ -53,8 +53,17 @@ export function findingsCard(findings) {
   return html`
     <section class="card findings" aria-label="Findings in the configuration">
       <h2>${counted(findings.length, 'finding')} in the configuration</h2>
-      <ul class="differing">${findings.map(({ place, text, hint }) => html`<li>${hint ? 'Hint: ' : ''}${place}: ${text}</li>`)}</ul>
+      <ul class="differing">${findings.map(({ place, text, hint }) => html`<li>${hint ? 'Hint: ' : ''}${placeLinks(place)}: ${text}</li>`)}</ul>
     </section>`;
+}
+
+/** The place of a finding is some guests, or begins with a path. */
+function placeLinks(place) {
+  if (/^guests? \d/.test(place)) {
+    return place.split(/(\d+)/).map((part, at) => at % 2 ? html`<a href=${address('changes', '', { guest: part })}>${part}</a>` : part);
+  }
+  const [path, within] = place.split(', ');
+  return /^[\w./@-]+$/.test(path) ? html`<a href=${address('files', path, { show: within && 'content' })}>${place}</a>` : place;
 }
 
 function fileList(paths, none) {

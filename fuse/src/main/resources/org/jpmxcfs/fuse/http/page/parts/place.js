@@ -5,7 +5,8 @@ import { follow } from '../live.js';
 import { oncePerFrame, onceQuiet } from '../pace.js';
 import { address, go } from '../route.js';
 import { moment, size } from '../text.js';
-import { author, guestText } from './changes.js';
+import { blameList } from './blame.js';
+import { author, guestText, isGuestPath } from './changes.js';
 import { comparison } from './comparison.js';
 import { editOf } from './edits.js';
 import { report } from './notice.js';
@@ -50,7 +51,6 @@ export function openPlace(place, signal) {
     await readShown(stop);
   };
   const readShown = async stop => {
-    const { path, show } = shown.route;
     const edits = shown.changes.map(editOf);
     const range = rangeOf(shown.route, edits);
     Object.assign(shown, { edits, range });
@@ -58,10 +58,7 @@ export function openPlace(place, signal) {
     if (isHidden(shown) || !edits.length) {
       return;
     }
-    const found = show === 'content'
-      ? { text: await fileText(path, range.to, stop) }
-      : { comparison: await ask('compare', { path, from: range.from, to: range.to, edits: true }, stop) };
-    Object.assign(shown, { text: undefined, comparison: undefined }, found);
+    Object.assign(shown, { text: undefined, blame: undefined, comparison: undefined }, await readDetail(shown.route, range, stop));
     draw();
   };
 
@@ -86,6 +83,18 @@ export function openPlace(place, signal) {
   follow('change', change => concerns(change, shown.route.path) && againSoon(), signal);
   follow('gap', again, signal);
   return turnTo;
+}
+
+/** What the chosen tab shows. */
+async function readDetail({ path, show }, { from, to }, stop) {
+  switch (show) {
+    case 'content':
+      return { text: await fileText(path, to, stop) };
+    case 'blame':
+      return { blame: await ask('blame', { path, at: to }, stop) };
+    default:
+      return { comparison: await ask('compare', { path, from, to, edits: true }, stop) };
+  }
 }
 
 /** The file or directory, now or at a moment; undefined where nothing is. */
@@ -162,15 +171,25 @@ function without({ node, route }) {
 }
 
 function detail(shown, on) {
-  const { route, node, edits, range, text } = shown;
+  const { route, node, range } = shown;
   if (isHidden(shown)) {
     return html`<p class="empty">Secrets of the cluster are here. The log notes who looks at them.</p><button @click=${on.reveal}>Show them</button>`;
   }
   const tab = (show, name) => html`
     <a href=${address('files', route.path, { ...range, edit: undefined, at: route.at, show })} aria-current=${show === route.show ? 'true' : nothing}>${name}</a>`;
   return html`
-    ${node?.kind === 'directory' ? nothing : html`<nav class="tabs" aria-label="What is shown">${tab(undefined, 'Difference')}${tab('content', 'Whole file')}</nav>`}
-    ${text === undefined
-      ? comparison(edits, range, route.at ? undefined : edits[0].index, shown.comparison, on)
-      : html`<pre class="content" tabindex="0">${text}</pre>`}`;
+    ${node?.kind === 'directory' ? nothing : html`
+      <nav class="tabs" aria-label="What is shown">
+        ${tab(undefined, 'Difference')}${tab('content', 'Whole file')}${isGuestPath(route.path) ? tab('blame', 'Blame') : nothing}
+      </nav>`}
+    ${tabContent(shown, on)}`;
+}
+
+function tabContent({ route, edits, range, text, blame, comparison: compared }, on) {
+  if (blame) {
+    return blameList(blame);
+  }
+  return text === undefined
+    ? comparison(edits, range, route.at ? undefined : edits[0].index, compared, on)
+    : html`<pre class="content" tabindex="0">${text}</pre>`;
 }

@@ -1,11 +1,11 @@
-/** All changes, the newest first, as they come. */
+/** All changes, the newest first, as they come; beside those of a guest, who set each of its settings. */
 import { html, nothing, render } from '../lib/lit-html.js';
 import { ask } from '../api.js';
 import { follow } from '../live.js';
 import { oncePerFrame, onceQuiet } from '../pace.js';
 import { address, go } from '../route.js';
+import { blameList } from '../parts/blame.js';
 import { changeList } from '../parts/changes.js';
-import { editOf } from '../parts/edits.js';
 import { logList } from '../parts/log.js';
 import { report } from '../parts/notice.js';
 import { listed } from '../parts/waiting.js';
@@ -14,64 +14,102 @@ const PAGE = 200;
 const LINES_SHOWN = 100;
 const QUIET_MILLIS = 250;
 
+/** The statuses for a filter that cannot be used, such as half the name of a guest. */
+const UNUSABLE = [400, 404];
+
 /** People copy paths from the command line. */
 const MOUNT = /^\/etc\/pve(?=\/|$)/;
 
 /** Opens the changes in `place`; returns a function that shows where an address leads. They follow what happens. */
 export function openChanges(place, signal) {
-  const known = { route: {}, changes: undefined, next: null, lines: undefined };
+  const known = { route: {}, changes: undefined, next: null, blame: undefined, refusal: '', lines: undefined };
   const draw = oncePerFrame(() => render(page(known, on), place), signal);
   const take = found => {
     Object.assign(known, found);
     draw();
   };
-  const asked = async more => {
-    const { path, by, until } = known.route;
-    const page = await ask('history', { path, by, until, limit: PAGE, edits: true, ...more }, signal);
-    // A filter can leave a page empty while there are older changes.
-    return page.changes.length || !page.next ? page : asked({ before: page.next });
+  const asked = async (route, before) => {
+    const { path, guest, setting, by, until } = route;
+    const page = await ask('changes', { path, guest, setting, by, until, before, limit: PAGE }, signal);
+    return page.changes.length || !page.next ? page : asked(route, page.next);
   };
-  const read = () => asked().then(take, report);
+  const read = async () => {
+    const { route } = known;
+    const takeIfCurrent = found => route === known.route && take(found);
+    try {
+      const page = await asked(route);
+      const blame = route.guest && await ask('blame', { guest: route.guest, at: route.until }, signal);
+      takeIfCurrent({ ...page, blame, refusal: '' });
+    } catch (problem) {
+      if (UNUSABLE.includes(problem.status)) {
+        takeIfCurrent({ changes: [], next: null, blame: undefined, refusal: problem.message });
+      } else {
+        report(problem);
+      }
+    }
+  };
   const filter = values => {
-    const { path, by, until } = { ...known.route, ...values };
-    go(address('changes', path, { by: by || undefined, until: until || undefined }), { replace: true });
+    const { path, guest, setting, by, until } = { ...known.route, ...values };
+    go(address('changes', path, { guest, setting, by, until }), { replace: true });
   };
+  const typed = valuesOf => onceQuiet(event => filter(valuesOf(event.target.value.trim())), QUIET_MILLIS, signal);
   const on = {
-    more: () => asked({ before: known.next }).then(({ changes, next }) => take({ changes: [...known.changes, ...changes], next }), report),
-    path: onceQuiet(event => filter({ path: event.target.value.trim().replace(MOUNT, '') }), QUIET_MILLIS, signal),
-    by: onceQuiet(event => filter({ by: event.target.value.trim() }), QUIET_MILLIS, signal),
+    more: () => asked(known.route, known.next).then(({ changes, next }) => take({ changes: [...known.changes, ...changes], next }), report),
+    guest: typed(guest => ({ guest, path: '' })),
+    setting: typed(setting => ({ setting })),
+    path: typed(path => ({ path: path.replace(MOUNT, ''), guest: '' })),
+    by: typed(by => ({ by })),
     until: event => {
       const until = new Date(event.target.value);
       filter({ until: until < Date.now() ? until.toISOString() : '' }); // nothing is newer than now
     },
   };
 
-  follow('change', onceQuiet(() => known.route.until || read(), QUIET_MILLIS, signal), signal);
-  follow('log', line => take({ lines: [line, ...(known.lines ?? [])].slice(0, LINES_SHOWN) }), signal);
+  const readSoon = onceQuiet(() => known.route.until || read(), QUIET_MILLIS, signal);
+  follow('change', readSoon, signal);
+  follow('log', line => {
+    take({ lines: [line, ...(known.lines ?? [])].slice(0, LINES_SHOWN) });
+    readSoon(); // it may name the user of a change
+  }, signal);
   follow('gap', read, signal);
   ask('log', { limit: LINES_SHOWN }, signal).then(take, report);
   return route => {
     known.route = route;
+    showFilters(place, route);
     read();
   };
 }
 
-function page({ route, changes, next, lines }, on) {
+/** A link may change the filters. The field in which somebody types is left alone. */
+function showFilters(place, route) {
+  for (const input of place.querySelectorAll('input[type=search]:not(:focus)')) {
+    input.value = route[input.name] ?? '';
+  }
+}
+
+function page({ route, changes, next, blame, refusal, lines }, on) {
+  const field = (name, label, hint) => html`
+    <label>${label} <input type="search" name=${name} placeholder=${hint} value=${route[name] ?? ''} @input=${on[name]}></label>`;
   return html`
     <div class="columns">
       <section class="card">
         <h1>Changes</h1>
-        <div class="filters">
-          <label>Below <input type="search" placeholder="path" value=${route.path ?? ''} @input=${on.path}></label>
-          <label>By <input type="search" placeholder="user or program" value=${route.by ?? ''} @input=${on.by}></label>
+        <div class="filters fields">
+          ${field('guest', 'Guest', 'id or name')}
+          ${field('setting', 'Setting', 'memory, net*')}
+          ${field('path', 'Below', 'path')}
+          ${field('by', 'By', 'user or program')}
           <label>Until <input type="datetime-local" value=${route.until ? localTime(route.until) : ''} @change=${on.until}></label>
         </div>
-        ${listed(changes, all => changeList(all.map(editOf)), 'There are no such changes.')}
+        ${listed(changes, changeList, refusal || 'There are no such changes.')}
         ${next ? html`<button class="more" @click=${on.more}>Older</button>` : nothing}
       </section>
       <section class="card">
-        <h2>Cluster log</h2>
-        ${listed(lines, logList, 'No lines yet.')}
+        ${blame ? html`
+          <h2>${blame.guest.destroyed && !route.until ? 'Last settings' : 'Settings'} of ${blame.guest.object}</h2>
+          ${blameList(blame)}` : html`
+          <h2>Cluster log</h2>
+          ${listed(lines, logList, 'No lines yet.')}`}
       </section>
     </div>`;
 }

@@ -5,7 +5,6 @@ import { follow } from '../live.js';
 import { oncePerFrame, onceQuiet, repeatedly } from '../pace.js';
 import { address } from '../route.js';
 import { changeList } from '../parts/changes.js';
-import { editOf } from '../parts/edits.js';
 import { baselineCard, findingsCard, trialCard } from '../parts/intended.js';
 import { logList } from '../parts/log.js';
 import { memberTable } from '../parts/members.js';
@@ -48,14 +47,16 @@ export function openOverview(place, signal) {
     const { samples } = await ask('samples', {}, signal);
     take({ samples });
   };
-  const readChanges = () => ask('history', { limit: CHANGES_SHOWN, edits: true }, signal).then(({ changes }) => take({ changes }), report);
+  const readChanges = () => ask('changes', { limit: CHANGES_SHOWN }, signal).then(({ changes }) => take({ changes }), report);
   const read = () => {
     readChanges();
     ask('check', {}, signal).then(({ findings }) => take({ findings }), report);
     ask('log', { limit: LINES_SHOWN }, signal).then(({ lines }) => take({ lines }), report);
   };
 
-  follow('change', onceQuiet(readChanges, QUIET_MILLIS, signal), signal);
+  const readChangesSoon = onceQuiet(readChanges, QUIET_MILLIS, signal);
+  follow('change', readChangesSoon, signal);
+  follow('log', readChangesSoon, signal); // a line may name the user of a change
   follow('log', line => take({ lines: [line, ...(known.lines ?? [])].slice(0, LINES_SHOWN) }), signal);
   follow('gap', read, signal);
   repeatedly(look, LOOK_AGAIN_MILLIS, signal);
@@ -73,7 +74,7 @@ function page({ status, health, members, samples, changes, lines, findings }) {
     <div class="columns">
       <section class="card">
         <h2>What changed <a href=${address('changes')}>All changes</a></h2>
-        ${listed(changes, all => changeList(all.map(editOf)), 'Nothing has changed yet.')}
+        ${listed(changes, changeList, 'Nothing has changed yet.')}
       </section>
       <section class="card">
         <h2>Cluster log</h2>
