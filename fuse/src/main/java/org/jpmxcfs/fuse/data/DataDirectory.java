@@ -90,6 +90,11 @@ public record DataDirectory(Path path) {
         return path.resolve("syslog-position");
     }
 
+    /** What the daily mail of an observer has reported. */
+    public Path dailyMail() {
+        return path.resolve("daily-mail");
+    }
+
     /** What was found in the bare mount point. */
     Path stray() {
         return path.resolve("stray");

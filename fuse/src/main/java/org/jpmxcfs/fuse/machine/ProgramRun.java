@@ -19,10 +19,29 @@ public record ProgramRun(int status, String text) {
 
     /** Fails if there is no such program, or if it does not end in time. */
     public static ProgramRun of(List<String> command, long secondsMax) throws IOException {
+        return of(command, ProcessBuilder.Redirect.PIPE, secondsMax);
+    }
+
+    /** The same with a text as its standard input. */
+    public static ProgramRun withInput(List<String> command, String text, long secondsMax)
+            throws IOException {
+        Path input = Files.createTempFile("jpmxcfs-run", ".in");
+        try {
+            Files.write(input, text.getBytes(StandardCharsets.UTF_8));
+            return of(command, ProcessBuilder.Redirect.from(input.toFile()), secondsMax);
+        } finally {
+            Files.deleteIfExists(input);
+        }
+    }
+
+    private static ProgramRun of(
+            List<String> command, ProcessBuilder.Redirect input, long secondsMax)
+            throws IOException {
         Path output = Files.createTempFile("jpmxcfs-run", ".out");
         try {
             Process process =
                     new ProcessBuilder(command)
+                            .redirectInput(input)
                             .redirectErrorStream(true)
                             .redirectOutput(output.toFile())
                             .start();

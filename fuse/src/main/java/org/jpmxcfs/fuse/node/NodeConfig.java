@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.node;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.LocalTime;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -61,13 +62,15 @@ public record NodeConfig(
      * @param baseline directory with the intended configuration, to compare the tree with; empty
      *     for none
      * @param syslog socket of the log server that changes are reported to; empty for none
+     * @param dailyMail the time of the daily mail to root; empty for none
      */
     public record Services(
             Optional<String> ipcService,
             Optional<InetSocketAddress> metrics,
             Optional<InetSocketAddress> web,
             Optional<Path> baseline,
-            Optional<Path> syslog) {
+            Optional<Path> syslog,
+            Optional<LocalTime> dailyMail) {
         /** Whether the times of changes are recorded. */
         boolean isMeasured() {
             return metrics.isPresent() || web.isPresent();

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.baseline.BaselineMonitor;
+import org.jpmxcfs.fuse.history.mail.DailyMail;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
 import org.jpmxcfs.fuse.history.trial.TrialWatch;
 import org.jpmxcfs.fuse.history.view.HistoryView;
@@ -59,7 +60,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a node offers: the mount and the interface for Proxmox's tools, the page, metrics, reports
- * to a log server, and the end of trials. A node without a mount has no interface for tools either.
+ * to a log server and by mail, and the end of trials. A node without a mount has no interface for
+ * tools either.
  */
 final class NodeServices extends NodePart {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
@@ -74,6 +76,7 @@ final class NodeServices extends NodePart {
     private final TrialWatch trials;
     private final Optional<BaselineMonitor> baseline;
     private final Optional<ChangeReporter> reporter;
+    private final Optional<DailyMail> mail;
     private final Optional<Page> page;
     private final Optional<RetriedServer> metrics;
     private final TabWatch tabWatch = new TabWatch(TabWatch.SCRIPT);
@@ -119,6 +122,7 @@ final class NodeServices extends NodePart {
                                         config.data(),
                                         storage.journal(),
                                         storage::tree));
+        mail = wanted.dailyMail().map(new MailSource(config, storage, engine)::mailAt);
         page = wanted.web().map(address -> new Page(address, apiContext(), notices));
         metrics =
                 wanted.metrics()
@@ -205,6 +209,7 @@ final class NodeServices extends NodePart {
         if (isOfSystem()) {
             started(tabWatch).start();
         }
+        mail.ifPresent(daily -> started(daily).start());
         if (metrics.isPresent()) {
             engine.metrics().orElseThrow().addStatus(this::status);
             started(metrics.get()).start();
@@ -383,6 +388,7 @@ final class NodeServices extends NodePart {
                 page.map(served -> served.server().status()).orElse(null),
                 metrics.map(RetriedServer::status).orElse(null),
                 control.status(),
+                mail.map(DailyMail::status).orElse(null),
                 engine.ordering().status());
     }
 

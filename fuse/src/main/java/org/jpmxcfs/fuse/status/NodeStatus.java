@@ -20,6 +20,7 @@ import java.util.List;
  * @param web the server of {@code --web}; null without that option
  * @param metrics the server of {@code --metrics}; null without that option
  * @param socket the socket for commands; null for a past state
+ * @param mail the mail of {@code --daily-mail}; null without that option
  * @param order the engine that orders changes, and its state
  */
 public record NodeStatus(
@@ -37,6 +38,7 @@ public record NodeStatus(
         Server web,
         Server metrics,
         Server socket,
+        Mail mail,
         @JsonUnwrapped OrderStatus order) {
     private static final double DAY_MILLIS = Duration.ofDays(1).toMillis();
     private static final long TELLING_MILLIS = Duration.ofHours(1).toMillis();
@@ -173,6 +175,9 @@ public record NodeStatus(
      */
     public record Audit(String socket, long index, String trouble) {}
 
+    /** The daily mail at a time of day, and why it cannot be sent; empty if it can. */
+    public record Mail(String time, String trouble) {}
+
     /** A server of the node, and why it is not served; empty if it is. */
     public record Server(String url, String trouble) {
         public Server {
@@ -220,6 +225,7 @@ public record NodeStatus(
             add(notes, "the view of the history is not up to date: ", journal.viewTrouble);
         }
         add(notes, "", audit == null ? null : audit.trouble);
+        add(notes, "", mail == null ? null : mail.trouble);
         add(notes, "", web == null ? null : web.trouble);
         add(notes, "", metrics == null ? null : metrics.trouble);
         add(notes, "commands cannot reach the daemon: ", socket == null ? null : socket.trouble);

@@ -114,6 +114,7 @@ final class ServedNode implements AutoCloseable {
                 new NodeStatus.Server("http://127.0.0.1:" + port, ""),
                 null,
                 null,
+                null,
                 OrderStatus.alone(OrderStatus.Mode.LOCAL));
     }
 

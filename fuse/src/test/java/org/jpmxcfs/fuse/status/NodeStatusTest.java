@@ -233,6 +233,7 @@ class NodeStatusTest {
                 new Server("http://127.0.0.1:5411", ""),
                 null,
                 null,
+                null,
                 order);
     }
 

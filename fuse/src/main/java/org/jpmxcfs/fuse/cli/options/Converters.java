@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -174,6 +175,21 @@ public final class Converters {
                     "'" + host + "' is no address and no known name; give ADDRESS:PORT");
         }
         return address;
+    }
+
+    /** Reads a time of day, such as {@code 6:30}. */
+    public static final class ToTimeOfDay implements ITypeConverter<LocalTime> {
+        private static final Pattern FORM = Pattern.compile("([01]?\\d|2[0-3]):([0-5]\\d)");
+
+        @Override
+        public LocalTime convert(String word) {
+            Matcher form = FORM.matcher(word);
+            if (!form.matches()) {
+                throw new TypeConversionException(
+                        "give a time of day, such as 06:00, not '%s'".formatted(word));
+            }
+            return LocalTime.of(Integer.parseInt(form.group(1)), Integer.parseInt(form.group(2)));
+        }
     }
 
     /** Reads {@code syslog} and {@code syslog:SOCKET} as the path of a log server's socket. */

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cli.options;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.LocalTime;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -53,8 +54,17 @@ public final class ServiceOptions {
             description =
                     "Report each change by this node's clients, or beside pmxcfs by those of all nodes,"
                             + " to the log server of this machine, at /dev/log or another socket: who"
-                            + " changed which file, not its content (default: off).")
+                            + " changed which file and which settings, with secrets masked (default: off).")
     private Path auditSocket;
+
+    @Option(
+            names = "--daily-mail",
+            paramLabel = "HH:MM",
+            converter = Converters.ToTimeOfDay.class,
+            description =
+                    "Mail root the changes and the new findings of 'jpmxcfs check' each day at this"
+                            + " time, unless there are none. One node of a cluster sends it (default: off).")
+    private LocalTime dailyMail;
 
     @Option(
             names = {"-f", "--foreground"},
@@ -85,6 +95,7 @@ public final class ServiceOptions {
                 Optional.ofNullable(metrics),
                 Optional.ofNullable(web),
                 Optional.ofNullable(baseline).map(Path::toAbsolutePath),
-                Optional.ofNullable(auditSocket));
+                Optional.ofNullable(auditSocket),
+                Optional.ofNullable(dailyMail));
     }
 }

@@ -43,6 +43,16 @@ class ConvertersTest {
     }
 
     @Test
+    void shouldReadATimeOfDay() {
+        Converters.ToTimeOfDay time = new Converters.ToTimeOfDay();
+
+        assertEquals("06:30", time.convert("6:30").toString());
+        for (String wrong : List.of("", "24:00", "6", "06:60")) {
+            assertThrows(TypeConversionException.class, () -> time.convert(wrong));
+        }
+    }
+
+    @Test
     void shouldNameConstantsAsTheyAreTyped() {
         Exception refused =
                 assertThrows(ParameterException.class, () -> parse("--durability=never"));

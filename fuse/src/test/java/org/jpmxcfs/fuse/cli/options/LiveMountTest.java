@@ -80,6 +80,6 @@ class LiveMountTest {
                                 Path.of(point),
                                 new NodeStatus(
                                         daemon, null, isQuorate, null, null, null, null, null, null,
-                                        null, null, null, null, null, null)));
+                                        null, null, null, null, null, null, null)));
     }
 }

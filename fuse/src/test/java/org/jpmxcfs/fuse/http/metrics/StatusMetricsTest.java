@@ -34,6 +34,7 @@ class StatusMetricsTest {
                         null,
                         null,
                         null,
+                        null,
                         OrderStatus.alone(OrderStatus.Mode.LOCAL));
         PrometheusRegistry registry = new PrometheusRegistry();
         registry.register((MultiCollector) () -> StatusMetrics.of(status));
