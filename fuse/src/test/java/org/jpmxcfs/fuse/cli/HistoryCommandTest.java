@@ -533,6 +533,16 @@ class HistoryCommandTest {
     }
 
     @Test
+    void shouldWatchInTheWordsOfTheHistory() throws Exception {
+        StringWriter seen = new StringWriter();
+        watchUntil(() -> seen.toString().lines().count() > 2, seen, "nodes");
+
+        assertTrue(
+                seen.toString().matches("(?s)CHANGE +TIME +BY +OBJECT +WHAT\n.*"), seen::toString);
+        assertTrue(seen.toString().matches("(?s).* vm 100 +migrated a -> b\n.*"), seen::toString);
+    }
+
+    @Test
     void shouldRunACommandForEachChangeAndGoOnWhenItFails() throws Exception {
         // given
         Path ran = dir.resolve("ran");

@@ -17,12 +17,17 @@ import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
+import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.history.EditQueue;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.history.PathGlob;
+import org.jpmxcfs.fuse.history.audit.RemovedVersions;
+import org.jpmxcfs.fuse.history.view.ChangeWords;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.RecentSaves;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -109,6 +114,7 @@ public final class WatchCommand extends PrintingCommand {
                             new Selection(by -> true, files).includes(change)
                                     && (wanted == null || wanted.matches(change)),
                     which.isBySteps(isForProgram),
+                    which.isAll() || !HistoryView.covers(pattern.name()),
                     newestNames(open.timeline(), replayer));
         }
     }
@@ -137,15 +143,24 @@ public final class WatchCommand extends PrintingCommand {
             Replayer replayer,
             Predicate<PathChange> isWanted,
             boolean isBySteps,
+            boolean withQuiet,
             NodeNames newestNames)
             throws IOException {
         ChangeOutput output = new ChangeOutput(out, which.form(json.isWanted()));
+        HistoryOutput words =
+                new HistoryOutput(
+                        out,
+                        false,
+                        withQuiet ? ChangeWords::withQuiet : ChangeWords::of,
+                        RemovedVersions.none());
+        boolean isInWords = which.form(json.isWanted()) == ChangeOutput.Form.CHANGES;
+        RecentSaves saves = new RecentSaves(replayer);
         EditQueue news = new EditQueue(isWanted, isBySteps);
         NodeNames nodes = newestNames;
         try {
             while (!out.checkError() && !Thread.currentThread().isInterrupted()) {
                 Entry entry = replayer.next();
-                PathChange change = entry == null ? null : replayer.change(entry);
+                PathChange change = entry == null ? null : saves.apply(entry);
                 if (change != null) {
                     news.add(change);
                 } else if (entry != null) {
@@ -158,6 +173,8 @@ public final class WatchCommand extends PrintingCommand {
                     List<PathChange> changes = news.take().stream().filter(this::isNew).toList();
                     if (command != null) {
                         runCommand(changes, nodes);
+                    } else if (isInWords) {
+                        printWords(changes, saves, nodes, words);
                     } else if (!changes.isEmpty()) {
                         NodeNames known = nodes;
                         changes.forEach(one -> output.add(one, known));
@@ -170,6 +187,14 @@ public final class WatchCommand extends PrintingCommand {
             }
         } catch (InterruptedException asked) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void printWords(
+            List<PathChange> changes, RecentSaves saves, NodeNames nodes, HistoryOutput words) {
+        if (!changes.isEmpty()) {
+            changes.forEach(save -> words.add(saves.take(save, nodes)));
+            words.finish();
         }
     }
 

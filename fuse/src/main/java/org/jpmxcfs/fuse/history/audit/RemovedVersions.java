@@ -18,6 +18,10 @@ public final class RemovedVersions {
 
     private RemovedVersions() {}
 
+    public static RemovedVersions none() {
+        return new RemovedVersions();
+    }
+
     /** Reads the journal only if there was a redaction. */
     public static RemovedVersions of(DataDirectory data, ProgressListener progress)
             throws IOException {

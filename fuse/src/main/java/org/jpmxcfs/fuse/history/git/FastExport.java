@@ -16,6 +16,9 @@ import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.OpenPast;
+import org.jpmxcfs.fuse.history.view.ChangeWords;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.RecentSaves;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -92,7 +95,12 @@ public final class FastExport {
         exportedIndex = since.orElse(timeline.baseIndex());
         try (LiveHistory history =
                         LiveHistory.open(timeline, timeline.lastIndex(), ProgressListener.NONE);
-                Replayer replayer = timeline.at(exportedIndex, progress)) {
+                Replayer replayer =
+                        timeline.at(
+                                Math.max(timeline.baseIndex(), exportedIndex - REACH_ENTRIES),
+                                progress)) {
+            RecentSaves saves = new RecentSaves(replayer);
+            saves.applyUpTo(exportedIndex);
             findFiles(replayer.tree());
             if (since.isEmpty()) {
                 out.begin();
@@ -109,7 +117,8 @@ public final class FastExport {
             }
             files.removeIf(this::isExcluded);
             long first = exportedIndex;
-            EditGrouping changes = new EditGrouping(change -> add(change, replayer, nowMillis));
+            EditGrouping changes =
+                    new EditGrouping(change -> add(change, replayer, saves, nowMillis));
             history.forEach(
                     "",
                     first - REACH_ENTRIES,
@@ -141,14 +150,14 @@ public final class FastExport {
         return new Exported(exportedIndex, commitCount);
     }
 
-    private void add(PathChange change, Replayer replayer, long nowMillis) {
+    private void add(PathChange change, Replayer replayer, RecentSaves saves, long nowMillis) {
         // A change that is dated in the future is over, too.
         isAtEnd |= EditGrouping.isTogether(change.timeMillis(), nowMillis);
         if (!isAtEnd
                 && change.index() > exportedIndex
                 && change.kind() != PathChange.Kind.SET_MTIME) {
             try {
-                commit(change, replayer);
+                commit(change, replayer, saves);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -175,8 +184,9 @@ public final class FastExport {
         commitCount++;
     }
 
-    private void commit(PathChange change, Replayer replayer) throws IOException {
-        replayer.to(change.index(), ProgressListener.NONE);
+    private void commit(PathChange change, Replayer replayer, RecentSaves saves)
+            throws IOException {
+        saves.applyUpTo(change.index());
         exportedIndex = change.index();
         Tree tree = replayer.tree();
         SortedMap<String, byte[]> changed = new TreeMap<>();
@@ -202,10 +212,14 @@ public final class FastExport {
             return;
         }
         applied = apply.map(AppliedCommit::number).orElse(applied);
-        String summary =
-                apply.isPresent() && change.takeover() == null
-                        ? summary(apply.get())
-                        : subject(changed.keySet(), removed);
+        String summary;
+        if (apply.isPresent() && change.takeover() == null) {
+            summary = summary(apply.get());
+        } else if (change.takeover() != null || paths.stream().anyMatch(this::isWithheld)) {
+            summary = subject(changed.keySet(), removed);
+        } else {
+            summary = ChangeWords.inOneLine(saves.take(change, NodeNames.of(tree)));
+        }
         String message = message(summary, change);
         removed.addAll(outdated);
         outdated.clear();
@@ -234,6 +248,11 @@ public final class FastExport {
 
     private boolean isExcluded(String path) {
         return scope.excludes(path);
+    }
+
+    /** Whether the words of a change could name a file that is not exported. */
+    private boolean isWithheld(String path) {
+        return isExcluded(path) && HistoryView.covers(path);
     }
 
     private TreeTrailers trailers() {

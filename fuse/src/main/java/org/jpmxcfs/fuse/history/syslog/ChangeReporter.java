@@ -24,6 +24,9 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.EditQueue;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PathChangeJson;
+import org.jpmxcfs.fuse.history.view.Change;
+import org.jpmxcfs.fuse.history.view.ChangeWords;
+import org.jpmxcfs.fuse.history.view.RecentSaves;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.DurableFiles;
@@ -154,6 +157,7 @@ public final class ChangeReporter implements AutoCloseable {
             }
             Predicate<String> files = ChangeFilter.configurationIn("");
             EditQueue queue = new EditQueue(new Selection(by -> true, files)::includes, false);
+            RecentSaves saves = new RecentSaves(replayer);
             boolean isLast = false;
             while (!isLast) {
                 isLast = task.isStopped(); // what came before the stop is still reported
@@ -165,13 +169,13 @@ public final class ChangeReporter implements AutoCloseable {
                         return;
                     }
                     LateAuthor.of(entry).ifPresent(queue::name);
-                    PathChange change = replayer.change(entry);
+                    PathChange change = saves.apply(entry);
                     if (change != null) {
                         queue.add(change);
                     }
                 }
                 List<PathChange> changes = isLast ? queue.takeAll() : queue.take();
-                if (!sendAll(changes, replayer.tree())) {
+                if (!sendAll(changes, saves, replayer.tree())) {
                     return;
                 }
                 if (queue.isEmpty()) {
@@ -199,11 +203,13 @@ public final class ChangeReporter implements AutoCloseable {
         return timeline.at(from, ProgressListener.NONE);
     }
 
-    private boolean sendAll(List<PathChange> changes, Tree now) throws IOException {
+    private boolean sendAll(List<PathChange> changes, RecentSaves saves, Tree now)
+            throws IOException {
         NodeNames nodes = changes.isEmpty() ? null : NodeNames.of(now);
         for (PathChange change : changes) {
             boolean isDue = change.index() > beginIndex && isOwn(change, nodes);
-            if (isDue && !send(format.of(change, nodes), change.index())) {
+            Change told = saves.take(change, nodes);
+            if (isDue && !send(format.of(change, told, nodes), change.index())) {
                 return false;
             }
         }
@@ -297,8 +303,8 @@ public final class ChangeReporter implements AutoCloseable {
 
     /**
      * Formats changes as messages of RFC 5424. Their structured data has the fields of {@code watch
-     * --json}: the author, the change and sizes. Contents are left out, and so are digests, from
-     * which a short password could be guessed.
+     * --json}: the author, the change and sizes. Their text has the words of the history, with
+     * secrets masked. Digests are left out, because a short password could be guessed from one.
      *
      * @param pid process id of the daemon
      * @param isForJournal whether systemd's journal reads the messages. It does not know the header
@@ -320,23 +326,11 @@ public final class ChangeReporter implements AutoCloseable {
 
         private static final AuthorText AUTHORS = new AuthorText();
 
-        String of(PathChange change, NodeNames nodes) {
-            String to = change.target() == null ? "" : " to " + path(change.target());
-            String text =
-                    change.takeover() != null
-                            ? Printable.line(change.takeover().text(nodes))
-                            : "%s %s%s by %s"
-                                    .formatted(
-                                            change.kind().word(),
-                                            path(change.path()),
-                                            to,
-                                            AUTHORS.of(change.by()));
+        String of(PathChange change, Change told, NodeNames nodes) {
+            String by = change.by().isKnown() ? " by " + AUTHORS.forPeople(change.by()) : "";
+            String text = shortened(ChangeWords.inOneLine(told)) + by;
             ObjectNode fields = PathChangeJson.of(change, nodes);
             return message(SEVERITY_NOTICE, change.timeMillis(), "change", fields, text);
-        }
-
-        private static String path(String path) {
-            return shortened(Printable.path(path));
         }
 
         /** The message about entries that the journal lost before their changes were sent. */

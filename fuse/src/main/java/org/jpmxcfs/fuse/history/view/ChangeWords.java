@@ -72,6 +72,11 @@ public final class ChangeWords {
         return lines(change, true);
     }
 
+    /** What {@link #withQuiet} says, as one line for a message; of many objects, the first ones. */
+    public static String inOneLine(Change change) {
+        return SettingWords.some(withQuiet(change).stream().map(Line::toString).toList(), "; ");
+    }
+
     /** A line for each object with all of its settings, for a change that was narrowed to a few. */
     public static List<Line> bySetting(Change change) {
         List<Line> lines = new ArrayList<>();

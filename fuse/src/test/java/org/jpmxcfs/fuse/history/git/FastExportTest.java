@@ -77,7 +77,7 @@ class FastExportTest {
         assertEquals(new FastExport.Exported(17, 6), exported);
         git(repository, "fsck", "--strict");
         assertEquals(
-                "Move %s to %s\nChange %s\nChange %s\n".formatted(ON_A, ON_B, ON_A, ON_A),
+                "vm 100 a: migrated a -> b\nvm 100 a: cores 1 -> 2\nvm 100 a: created on a\n",
                 git(repository, "log", "--follow", "--format=%s", "main", "--", ON_B));
         assertEquals("cores: 1\nmemory: 512\nname: a\n", git(repository, "show", "main~5:" + ON_A));
         assertEquals(
@@ -143,7 +143,7 @@ class FastExportTest {
         String edited = "nodes/b/qemu-server/sedX1";
         for (int i = 0; i < 40; i++) { // 18 to 137
             add(70, EDITOR, new Mutation.Create(Location.of("sed" + i)));
-            add(70, tool, write(ON_B, "cores: " + i));
+            add(70, tool, write(ON_B, "cores: " + i % 10));
             add(70, EDITOR, move("sed" + i, "storage.cfg"));
         }
         add(60_000, tool, new Mutation.Create(Location.of("storage.cfg.tmp.7"))); // 138
@@ -162,10 +162,10 @@ class FastExportTest {
         assertEquals(143, exported.index());
         assertEquals(7 + 2 + 2, exported.commitCount());
         assertEquals(
-                "Change " + ON_B + "\n\nProgram: vim\nEntries: 139-143",
+                "vm 100: cores 9 -> 3, memory removed (was 512), name removed (was a)\n\nProgram: vim\nEntries: 139-143",
                 git(repository, "log", "-1", "--format=%B", "main").strip());
         assertEquals(
-                "Change storage.cfg\nChange storage.cfg\nChange " + ON_B + "\n",
+                "storage a: created (dir)\nfile storage.cfg: created\nvm 100 a: cores 2 -> 9\n",
                 git(repository, "log", "-3", "--format=%s", "main~1"));
         String files = git(repository, "log", "--format=", "--name-only", "main");
         assertTrue(files.contains("storage.cfg"), files);
@@ -247,7 +247,7 @@ class FastExportTest {
 
         // then
         assertEquals(
-                "Change storage.cfg\n",
+                "file storage.cfg: changed\n",
                 git(repository, "log", "--format=%s", "main", "--", "storage.cfg"));
         assertEquals("dir: a\n", git(repository, "show", "main:storage.cfg"));
         assertEquals("cores: 2\nmemory: 512\nname: a\n", git(repository, "show", "main:" + ON_B));

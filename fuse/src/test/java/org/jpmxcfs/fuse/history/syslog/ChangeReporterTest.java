@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.syslog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -94,6 +95,26 @@ class ChangeReporterTest {
         // then
         try (LogServer server = LogServer.at(socket)) {
             awaitPaths(server, "ha", "storage.cfg");
+        }
+    }
+
+    @Test
+    void shouldTellSettingsAndMaskSecrets() throws IOException {
+        // given
+        node.write("storage.cfg", "cifs: nas\n\tpassword hunter2\n\tshare a\n");
+        start();
+
+        // when
+        node.write("user.cfg", "pool:lab::::\n");
+        node.write("storage.cfg", "cifs: nas\n\tpassword hunter3\n\tshare b\n");
+
+        // then
+        try (LogServer server = LogServer.at(socket)) {
+            Until.holds("both are sent", () -> count(server) == 2);
+            String all = String.join("\n", server.messages());
+            assertTrue(all.contains("] pool lab: created"), all);
+            assertTrue(all.contains("] storage nas: "), all);
+            assertFalse(all.contains("hunter"), all);
         }
     }
 
