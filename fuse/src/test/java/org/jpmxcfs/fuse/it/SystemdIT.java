@@ -76,7 +76,8 @@ class SystemdIT {
         assertTrue(mounted.contains("/etc/pve: mounted"), mounted);
         assertEquals("", run("journalctl", "-u", UNIT, "-p", "3", "-o", "cat", "-q").out());
         String[] reports = {"journalctl", "-t", "jpmxcfs", "--facility=authpriv", "-o", "cat"};
-        Until.holds("reported", () -> run(reports).out().contains("file probe: created by root (sh)"));
+        Until.holds(
+                "reported", () -> run(reports).out().contains("file probe: created by root (sh)"));
         assertTrue(run(reports).out().startsWith("[change@32473 index="), run(reports).out());
     }
 

@@ -122,7 +122,7 @@ class PageIT {
         browser.awaitText("#found [role=option]", "201.conf");
     }
 
-    /** The picture {@code page} is that of README.md, {@code docs/page.png}. */
+    /** The picture {@code page} is that of the manual, {@code docs/page.png}. */
     @Test
     void shouldListTheChangesOfAGuestBesideItsBlame() throws IOException {
         // given

@@ -98,7 +98,7 @@ function page({ route, changes, next, blame, refusal, lines }, on) {
           ${field('guest', 'Guest', 'id or name')}
           ${field('setting', 'Setting', 'memory, net*')}
           ${field('path', 'Below', 'path')}
-          ${field('by', 'By', 'user or program')}
+          ${field('by', 'By', 'user, program')}
           <label>Until <input type="datetime-local" value=${route.until ? localTime(route.until) : ''} @change=${on.until}></label>
         </div>
         ${listed(changes, changeList, refusal || 'There are no such changes.')}
