@@ -239,9 +239,11 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             if (withPatch ? printPatches(data, view, query) : printChanges(data, view, query)) {
                 return;
             }
-            try (OpenPast open = OpenPast.of(data);
-                    LiveHistory history = live(open)) {
-                requireKnown(history, subject);
+            if (isNamedPath(subject)) {
+                try (OpenPast open = OpenPast.of(data);
+                        LiveHistory history = live(open)) {
+                    requireKnown(history, subject);
+                }
             }
             noteNothing();
         }
@@ -376,13 +378,15 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
+    private static boolean isNamedPath(Subject subject) {
+        return subject instanceof Subject.OfPath && !subject.path().isEmpty();
+    }
+
     private static void requireKnown(LiveHistory history, Subject subject) throws IOException {
-        if (subject instanceof Subject.OfPath of
-                && !of.path().isEmpty()
-                && !history.knows(of.path())) {
+        if (isNamedPath(subject) && !history.knows(subject.path())) {
             throw new UserException(
                     "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history'"
-                            .formatted(Printable.path(of.path())));
+                            .formatted(Printable.path(subject.path())));
         }
     }
 
