@@ -50,6 +50,7 @@ final class PlanWriter {
                 files -> {
                     for (Action action : actions) {
                         requireAsPlanned(files, action);
+                        requireStillStopped(action);
                     }
                     // Proxmox may refuse, so it is asked before any file is written.
                     List<Action> ordered = new ArrayList<>(actions);
@@ -90,6 +91,15 @@ final class PlanWriter {
         if (action.kind() != Kind.MAKE_DIRECTORY) {
             RestorationPlan.requireUnchanged(
                     action.path(), action.present(), files.readIfFile(action.path()));
+        }
+    }
+
+    /** A guest may have been started while the question waited; its file does not show that. */
+    private void requireStillStopped(Action action) throws IOException {
+        GuestPath guest = GuestPath.parse(action.path());
+        if (guest != null && action.kind() == Kind.DELETE) {
+            target.api().ifPresent(ProxmoxApi::forget);
+            target.requireStopped(guest);
         }
     }
 

@@ -49,6 +49,11 @@ public final class ProxmoxApi {
                 .map(ProxmoxApi::new);
     }
 
+    /** Discards what it has learned, so that the next question gets a new answer. */
+    public void forget() {
+        answers.clear();
+    }
+
     /** Whether a guest runs; empty if its node does not answer. */
     public Optional<Boolean> isRunning(GuestPath guest) {
         return get(route(guest) + "/status/current")

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.jpmxcfs.fuse.data.files.MountedFiles;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.views.GuestPath;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,28 +108,45 @@ class PlanWriterTest {
         assertTrue(trouble.contains("did not set cores as planned"), trouble);
     }
 
+    @Test
+    void shouldNotRemoveAGuestThatWasStartedSinceThePlan() throws IOException {
+        Files.writeString(guest, "cores: 2\n");
+        Path status = Files.writeString(directory.resolve("status"), "{\"status\":\"stopped\"}");
+        RestorationTarget target = targetWith("cat '" + status + "'\n");
+        target.requireStopped(GuestPath.parse(GUEST));
+        SortedMap<String, byte[]> removed = new TreeMap<>();
+        removed.put(GUEST, null);
+        plan = RestorationPlan.of(removed, target, false);
+        Files.writeString(status, "{\"status\":\"running\"}");
+
+        String trouble = plan.carryOut(plan.actions().get(0)).orElseThrow();
+
+        assertTrue(trouble.startsWith("vm 103 is running"), trouble);
+        assertTrue(Files.exists(guest));
+    }
+
+    private RestorationTarget targetWith(String script) throws IOException {
+        Path pvesh = Files.writeString(directory.resolve("pvesh"), "#!/bin/sh\n" + script);
+        Files.setPosixFilePermissions(pvesh, PosixFilePermissions.fromString("rwx------"));
+        return new RestorationTarget(
+                new MountedFiles(directory.resolve("tree")), Optional.of(new ProxmoxApi(pvesh)));
+    }
+
     private Optional<String> write(String present, String wanted, String left, int status)
             throws IOException {
         Files.writeString(guest, present);
         Files.writeString(directory.resolve("left"), left);
-        Path pvesh = directory.resolve("pvesh");
-        Files.writeString(
-                pvesh,
-                """
-                #!/bin/sh
+        RestorationTarget target =
+                targetWith(
+                        """
                 cd '%s' && printf '%%s\\n' "$@" >arguments && cp left 'tree/%s'
                 echo 'update VM 103: the request'
                 echo 'no way' >&2
                 exit %d
                 """
-                        .formatted(directory, GUEST, status));
-        Files.setPosixFilePermissions(pvesh, PosixFilePermissions.fromString("rwx------"));
+                                .formatted(directory, GUEST, status));
         SortedMap<String, byte[]> files =
                 new TreeMap<>(Map.of(GUEST, Names.toBytes(wanted), "datacenter.cfg", new byte[1]));
-        RestorationTarget target =
-                new RestorationTarget(
-                        new MountedFiles(directory.resolve("tree")),
-                        Optional.of(new ProxmoxApi(pvesh)));
         plan = RestorationPlan.of(files, target, false);
         return plan.carryOut(plan.actions(), done -> {});
     }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.data.files.ClusterLock;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
@@ -18,6 +17,7 @@ import org.jpmxcfs.fuse.proxmox.AddressRange;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.FirewallFile.Connection;
 import org.jpmxcfs.fuse.proxmox.FirewallFile.Direction;
+import org.jpmxcfs.fuse.proxmox.OwnPortRule;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Member;
@@ -29,14 +29,9 @@ import org.jpmxcfs.transport.corosync.conf.LinkTable;
  * firewall opens the ports of Corosync by itself, and not this program's.
  */
 public final class PortRules {
-    public static final String PATH = "firewall/cluster.fw";
+    public static final String PATH = OwnPortRule.PATH;
 
     private static final String HEADER = "[RULES]";
-
-    /** A rule as {@link #write} makes it. */
-    private static final Pattern OWN_RULE =
-            Pattern.compile(
-                    "(?m)^(IN ACCEPT -source|OUT ACCEPT -dest) [0-9a-f.:/]+ -p tcp -dport \\d+ -log nolog$");
 
     // A status asks for the risk every few seconds, and an IP set can have thousands of lines.
     private static List<Object> lastInput = List.of(); // guarded by the class
@@ -86,7 +81,7 @@ public final class PortRules {
     private static Set<String> missingRules(String present, List<LinkAddress> own) {
         FirewallFile all = FirewallFile.of(present, Optional.empty());
         FirewallFile foreign =
-                FirewallFile.of(OWN_RULE.matcher(present).replaceAll(""), Optional.empty());
+                FirewallFile.of(OwnPortRule.FORM.matcher(present).replaceAll(""), Optional.empty());
         Set<String> missing = new LinkedHashSet<>();
         for (LinkAddress address : own) {
             int port = address.port();

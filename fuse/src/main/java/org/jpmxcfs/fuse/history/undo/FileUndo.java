@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.history.RestorationTarget;
 import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.view.ChangeHead;
 import org.jpmxcfs.fuse.history.view.ChangedFile;
+import org.jpmxcfs.fuse.proxmox.OwnPortRule;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.reversal.ConflictException;
 import org.jpmxcfs.fuse.proxmox.reversal.FileReversal;
@@ -131,6 +132,14 @@ record FileUndo(
             throw new RefusedException(
                     "it changed the members of the cluster",
                     "use 'jpmxcfs cluster', or name the file: 'jpmxcfs restore %s --undo=%d'"
+                            .formatted(path, head.number()));
+        }
+        if (path.equals(OwnPortRule.PATH)
+                && !named.equals(Optional.of(path))
+                && OwnPortRule.isLost(present, reversal.content())) {
+            throw new RefusedException(
+                    "it opened the port by which the members of the cluster reach each other",
+                    "if you are sure, name the file: 'jpmxcfs restore %s --undo=%d'"
                             .formatted(path, head.number()));
         }
         put(path, present, reversal);

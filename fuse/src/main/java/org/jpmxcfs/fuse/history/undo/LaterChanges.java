@@ -84,7 +84,7 @@ final class LaterChanges {
     private static boolean isSameFile(String one, String other) {
         GuestPath first = GuestPath.parse(one);
         GuestPath second = GuestPath.parse(other);
-        return first == null || second == null ? one.equals(other) : first.id() == second.id();
+        return (first == null || second == null) ? one.equals(other) : first.id() == second.id();
     }
 
     /** Those that touched a setting, an object, or else the file; oldest first. */

@@ -151,6 +151,17 @@ class UndoTest {
     }
 
     @Test
+    void shouldNotCloseThePortOfTheCluster() throws IOException {
+        bench.save("firewall/cluster.fw", "[RULES]\n");
+        long opened =
+                bench.save(
+                        "firewall/cluster.fw",
+                        "[RULES]\nIN ACCEPT -source 10.0.0.0/24 -p tcp -dport 5410 -log nolog\n");
+
+        assertContains("it opened the port", bench.refusal(opened));
+    }
+
+    @Test
     void shouldKeepAValueThatSomebodyHasChosenAgain() throws IOException {
         bench.save(OPTIONS, "keyboard: de\n");
         long first = bench.save(OPTIONS, "keyboard: fr\n");
