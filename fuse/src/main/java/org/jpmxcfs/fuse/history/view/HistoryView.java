@@ -13,14 +13,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.status.ViewProgress;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
-import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.history.AtomicWrites;
@@ -36,6 +38,15 @@ import org.jpmxcfs.materializer.views.GuestPath;
  */
 public final class HistoryView implements AutoCloseable {
     private static final long STALLED_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+
+    /** Room for what is written between two checks of the free space. */
+    private static final long ROUND_BYTES = 64L << 20;
+
+    /** Fails if a further round of building must not begin. */
+    @FunctionalInterface
+    private interface RoundCheck {
+        void run() throws IOException;
+    }
 
     /** Asks a daemon to bring its view up to date; see {@link ViewKeeper#update}. */
     @FunctionalInterface
@@ -115,30 +126,53 @@ public final class HistoryView implements AutoCloseable {
     public static HistoryView ofStopped(DataDirectory data, ProgressListener progress)
             throws IOException {
         try {
-            return updated(data, data.view(), progress);
+            return updated(data, data.view(), progress, () -> {});
         } catch (StoreException | FileSystemException unusable) {
             return temporary(data, progress);
         }
     }
 
-    /** A view that is built from the whole journal, and is deleted when it is closed. */
+    /**
+     * A view that is built from the whole journal, and is deleted when it is closed. It leaves the
+     * reserve of its disk free, because the journal may be on the same one.
+     */
     public static HistoryView temporary(DataDirectory data, ProgressListener progress)
             throws IOException {
-        Path directory = Files.createTempDirectory("jpmxcfs-view", FileTree.OWNER_ONLY);
-        try {
-            return updated(data, directory.resolve(data.view().getFileName()), progress);
-        } finally {
-            FileTree.delete(directory); // the open files stay readable
+        return temporary(data, progress, DiskSpace::freeBytes);
+    }
+
+    static HistoryView temporary(
+            DataDirectory data, ProgressListener progress, ToLongFunction<Path> freeBytes)
+            throws IOException {
+        // The open files stay readable after the directory is deleted.
+        try (ScratchDirectory scratch = new ScratchDirectory()) {
+            Path directory = scratch.path();
+            return updated(
+                    data,
+                    directory.resolve(data.view().getFileName()),
+                    progress,
+                    () -> requireSpace(directory, freeBytes.applyAsLong(directory)));
         }
     }
 
-    private static HistoryView updated(DataDirectory data, Path file, ProgressListener progress)
+    private static void requireSpace(Path directory, long freeBytes) throws UserException {
+        long neededBytes = History.reserveBytes(directory.toFile().getTotalSpace()) + ROUND_BYTES;
+        if (freeBytes < neededBytes) {
+            throw new UserException(
+                    "%s: no space for a temporary view of the history (%d MiB are free, and it needs more than %d MiB); free some space"
+                            .formatted(directory.getParent(), freeBytes >> 20, neededBytes >> 20));
+        }
+    }
+
+    private static HistoryView updated(
+            DataDirectory data, Path file, ProgressListener progress, RoundCheck check)
             throws IOException {
         ViewUpdater updater = new ViewUpdater(data, file);
         try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
             EntrySource entries = OpenPast.finalEntries(journal, data);
             long last = entries.lastIndex();
             do {
+                check.run();
                 long startNanos = System.nanoTime();
                 updater.advance(
                         entries,

@@ -16,11 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +67,27 @@ class HistoryViewTest {
     @AfterEach
     void close() throws IOException {
         story.close();
+    }
+
+    @Test
+    void shouldRefuseATemporaryViewThatWouldTakeTheReserveOfItsDisk() {
+        List<Path> asked = new ArrayList<>();
+        ToLongFunction<Path> onlyTheReserve =
+                directory -> {
+                    asked.add(directory);
+                    return History.reserveBytes(directory.toFile().getTotalSpace());
+                };
+
+        UserException refusal =
+                assertThrows(
+                        UserException.class,
+                        () ->
+                                HistoryView.temporary(
+                                        story.data, ProgressListener.NONE, onlyTheReserve));
+
+        assertTrue(
+                refusal.getMessage().contains("no space for a temporary view"), refusal::toString);
+        assertFalse(Files.exists(asked.get(0)));
     }
 
     @Test
