@@ -246,10 +246,16 @@ final class NodeEngine extends NodePart
         }
         String trouble = ordering.status().inCluster().map(OrderStatus.Cluster::trouble).orElse("");
         return Optional.of(
-                trouble.isEmpty()
-                        ? "read-only: no quorum in cluster %s; to serve this node alone, mount it with --local"
-                                .formatted(clusterName())
-                        : "read-only: " + trouble);
+                "read-only: " + (trouble.isEmpty() ? noQuorum(mode, clusterName()) : trouble));
+    }
+
+    /** A Raft member that has served alone must leave and join again, so that is no advice. */
+    static String noQuorum(Mode mode, String cluster) {
+        String remedy =
+                mode == Mode.MEMBER
+                        ? "this node waits for the other members; if that lasts, see 'jpmxcfs cluster status' and docs/emergency.md"
+                        : "to serve this node alone, mount it with --local";
+        return "no quorum in cluster %s; %s".formatted(cluster, remedy);
     }
 
     private String clusterName() {
