@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.UserException;
@@ -98,7 +99,10 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
             Facts.print(tree(mounts), true, out);
             return;
         }
-        if (mounts.live().isEmpty() && mounts.silent().isEmpty() && LiveMount.isSystemObserved()) {
+        if (mounts.live().isEmpty()
+                && mounts.silent().isEmpty()
+                && (LiveMount.isSystemObserved()
+                        || LiveMount.isPmxcfsAt(NodeConfig.Mount.POINT_OF_SYSTEM))) {
             throw new UserException(LiveMount.observerAdvice());
         }
         if (mounts.live().isEmpty() && mounts.silent().isEmpty() && mounts.dead().isEmpty()) {

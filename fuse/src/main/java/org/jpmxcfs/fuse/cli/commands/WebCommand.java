@@ -46,6 +46,11 @@ public final class WebCommand extends PrintingCommand {
 
     private static String loginLink(Path mountPoint) throws UserException {
         LiveMount mount = LiveMount.at(mountPoint);
+        if (mount.status().web() == null && mount.isObserved()) {
+            throw new UserException(
+                    "%s: its observer serves no web UI; add --web to its options, as in 'jpmxcfs observe --install --web'"
+                            .formatted(mountPoint));
+        }
         if (mount.status().web() == null) {
             throw new UserException(
                     "%s: its daemon serves no web UI; mount it with 'jpmxcfs mount --web %1$s'"

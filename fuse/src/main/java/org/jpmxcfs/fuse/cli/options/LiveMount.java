@@ -101,11 +101,24 @@ public record LiveMount(Path point, NodeStatus status) {
                 && Files.notExists(DataDirectory.OF_SYSTEM.journal());
     }
 
+    /** Whether pmxcfs answers here: its mount has the same special files, but for our status. */
+    public static boolean isPmxcfsAt(Path point) {
+        return Files.exists(point.resolve(".version"))
+                && Files.notExists(point.resolve(MountPoints.STATUS_FILE));
+    }
+
     /** What to do where no observer answers. Mounting jpmxcfs would take the place of pmxcfs. */
     public static String observerAdvice() {
         return Files.exists(NodeConfig.Mount.POINT_OF_SYSTEM.resolve(".version"))
-                ? "the observer is not running; start it with 'systemctl start jpmxcfs-observe'"
+                ? observerStart()
                 : "pmxcfs and its observer are not running; start them with 'systemctl start pve-cluster jpmxcfs-observe'";
+    }
+
+    private static String observerStart() {
+        boolean isInstalled =
+                new ServiceUnit(Path.of("/"), ServiceUnit.OBSERVER).file().isPresent();
+        return "the observer is not running; start it with '%s'"
+                .formatted(isInstalled ? "systemctl start jpmxcfs-observe" : "jpmxcfs observe");
     }
 
     /** The only live mount of these, apart from past states. */
@@ -260,6 +273,9 @@ public record LiveMount(Path point, NodeStatus status) {
                 && point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
                 && isSystemObserved()) {
             return new UserException(point + ": " + observerAdvice(), cause);
+        }
+        if (cause instanceof NoSuchFileException && isPmxcfsAt(point)) {
+            return new UserException(point + ": " + observerStart(), cause);
         }
         if (cause instanceof NoSuchFileException) {
             return new UserException(

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LiveMountTest {
     private final LiveMount.All mounts = new LiveMount.All();
@@ -69,6 +71,18 @@ class LiveMountTest {
 
         mount("/etc/pve", "/srv/c", true);
         assertEquals(Optional.of(Path.of("/etc/pve")), mounts.main().map(LiveMount::point));
+    }
+
+    @Test
+    void shouldNotAdviseMountingOverPmxcfs(@TempDir Path point) throws Exception {
+        // given
+        Files.writeString(point.resolve(".version"), "{}");
+
+        // when
+        String advice = assertThrows(UserException.class, () -> LiveMount.at(point)).getMessage();
+
+        // then
+        assertTrue(advice.startsWith(point + ": the observer is not running; start it"), advice);
     }
 
     private void mount(String point, String dataDir, Boolean isQuorate) {
