@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.Materializer;
 import org.slf4j.Logger;
@@ -101,6 +102,9 @@ public final class DataDirectoryWatch implements AutoCloseable {
                     "the data directory was taken from this node, which ends: {}", e.getMessage());
             owner.evicted();
             return BackgroundTask.END;
+        } catch (IOException | RuntimeException e) {
+            journal.explainSuspension(FailureText.of(e));
+            throw e;
         }
     }
 

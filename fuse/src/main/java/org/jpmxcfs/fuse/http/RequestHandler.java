@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.util.FailureText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,7 +105,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             return isKnown(request, answer) ? answer.notModified() : answer;
         } catch (IOException | RuntimeException broken) {
             LOG.warn("{} {} failed", request.method(), request.path(), broken);
-            return WebResponse.text(500, "see the log of the daemon");
+            return WebResponse.text(500, "the request failed: " + FailureText.of(broken));
         }
     }
 

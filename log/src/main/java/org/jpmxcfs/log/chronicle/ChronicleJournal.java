@@ -51,6 +51,7 @@ public final class ChronicleJournal implements Journal {
     private volatile Runnable placeCheck = () -> {};
     private volatile boolean isSegmentEnded; // the next append begins a new one
     private volatile boolean isSuspended;
+    private volatile String obstacle = ""; // why deleted files are not restored, if that is known
     private volatile boolean isClosed;
 
     private ChronicleJournal(JournalConfig config, InstantSource clock, JournalScan found)
@@ -453,8 +454,14 @@ public final class ChronicleJournal implements Journal {
         isSuspended = true;
     }
 
+    /** Notes why the files could not be restored, for the changes that are refused meanwhile. */
+    public void explainSuspension(String reason) {
+        obstacle = reason;
+    }
+
     public void resume() {
         isSuspended = false;
+        obstacle = "";
     }
 
     private void awaitFiles() throws JournalException {
@@ -462,8 +469,12 @@ public final class ChronicleJournal implements Journal {
             sync.syncRecords(); // throws if the disk has failed, where all files look deleted
             throw new JournalException(
                     Reason.FULL,
-                    "the files of the journal %s were deleted and cannot be written again yet; see the log"
-                            .formatted(config.directory()));
+                    "the files of the journal %s were deleted and cannot be written again yet: %s"
+                            .formatted(
+                                    config.directory(),
+                                    obstacle.isEmpty()
+                                            ? "that is still in progress; try again"
+                                            : obstacle));
         }
     }
 
@@ -478,7 +489,7 @@ public final class ChronicleJournal implements Journal {
         try {
             sync.syncRecords();
             List<Path> lost = sync.exclusively(this::restoreSegments);
-            isSuspended = false;
+            resume();
             return lost;
         } catch (IOException e) {
             throw IoErrors.failed("cannot restore the journal " + directory, e);

@@ -122,11 +122,13 @@ class DeletedFilesTest {
             Destruction.DELETED.of(directory);
             Files.writeString(directory, "in the way");
             journal.sync(Samples.append(journal, 1).get(0).index());
+            journal.explainSuspension("a file is in the way");
 
             // when, then
             JournalException refusal =
                     assertThrows(JournalException.class, () -> Samples.append(journal, 1));
             assertEquals(JournalException.Reason.FULL, refusal.reason());
+            assertTrue(refusal.getMessage().endsWith(": a file is in the way"), refusal::toString);
             assertThrows(JournalException.class, journal::restoreFiles);
 
             // when, then
