@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.node;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.List;
 import org.jpmxcfs.fuse.history.mail.DailyMail;
 import org.jpmxcfs.fuse.history.mail.MailLedger;
@@ -21,7 +22,8 @@ record MailSource(NodeConfig config, NodeStorage storage, NodeEngine engine)
                 config.observed().isPresent()
                         ? new MailLedger.InFile(config.data().dailyMail())
                         : new MailLedger.InTree(engine.patientFiles());
-        return new DailyMail(time, Clock.systemDefaultZone(), this, ledger, Sendmail.OF_SYSTEM);
+        return new DailyMail(
+                time, Clock.system(ZoneId.systemDefault()), this, ledger, Sendmail.OF_SYSTEM);
     }
 
     @Override
