@@ -9,6 +9,7 @@
   const BUSY_TRIES = 5;
   const PAUSE_MILLIS = 400;
   const EMPTY_PAGES_MAX = 10; // of a search that finds nothing, before the user has to ask for more
+  const RECORDING_MILLIS = 1500; // an observer has a change a moment after Proxmox has made it
   const TYPING_MILLIS = 400;
 
   // Translucent, so that they suit the light and the dark theme.
@@ -46,8 +47,8 @@
 
   // --- requests ---------------------------------------------------------------------------------
 
-  function pause() {
-    return new Promise((resolve) => setTimeout(resolve, PAUSE_MILLIS));
+  function pause(millis = PAUSE_MILLIS) {
+    return new Promise((resolve) => setTimeout(resolve, millis));
   }
 
   // Fails with an Error whose message is plain text.
@@ -154,6 +155,7 @@
     async function confirmed() {
       dialog.setLoading(true);
       const remarks = await carryOut(plan).catch((error) => [error.message]);
+      await pause(RECORDING_MILLIS);
       dialog.close();
       afterwards();
       if (remarks.length) {
@@ -175,7 +177,7 @@
       return `<div class="jpmxcfs-text">${escaped(`${object} ${text}`.trim())}</div>`;
     };
     return [
-      textColumn(gettext("Time"), "time", { width: 150, renderer: time }),
+      textColumn(gettext("Time"), "time", { width: 165, renderer: time }),
       textColumn(gettext("User name"), "user", { width: 120 }),
       textColumn(gettext("Node"), "node", { width: 80 }),
       textColumn(gettext("Action"), "action", { width: isOfGuest ? 130 : 170, renderer: action }),

@@ -2,7 +2,7 @@
 /* global PVE, answers, dialogs, log */
 (async function () {
   const HTML = "<img alt=x>";
-  const settled = () => new Promise((resolve) => setTimeout(resolve, 2000)); // of the browser's virtual time
+  const settled = () => new Promise((resolve) => setTimeout(resolve, 4000)); // of the browser's virtual time
   const answer = (...all) => answers.push(...all.map((data) => (data?.message ? data : { data })));
   const page = (older, ...changes) => ({ source: "node2", older, changes });
   const settings = [{ name: "description", before: HTML, after: "a & b" }, { name: "cores", after: "2" }];
