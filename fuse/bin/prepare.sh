@@ -149,6 +149,7 @@ find_missing_for_tests() {
         command -v strace >/dev/null || missing+=('tests that kill a start|strace')
         command -v curl >/dev/null || missing+=('tests of the interface for programs|curl')
         [[ -e /etc/services ]] || missing+=('tests of firewall rules|netbase')
+        perl -MJSON::PP -MTime::HiRes -e 1 2>/dev/null || missing+=('tests of the History tab|perl')
         command -v patch >/dev/null || missing+=('tests of differences|patch')
         command -v killall >/dev/null || missing+=('tests that stop a process by its name|psmisc')
         command -v nsenter >/dev/null || missing+=('tests of a cluster|util-linux')

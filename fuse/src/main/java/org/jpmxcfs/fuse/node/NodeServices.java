@@ -206,9 +206,6 @@ final class NodeServices extends NodePart {
         reporter.ifPresent(ChangeReporter::start);
         storage.tree().listeners().add(trials);
         trials.start();
-        if (isOfSystem()) {
-            started(tabWatch).start();
-        }
         mail.ifPresent(daily -> started(daily).start());
         if (metrics.isPresent()) {
             engine.metrics().orElseThrow().addStatus(this::status);
@@ -221,6 +218,9 @@ final class NodeServices extends NodePart {
             // mount. So no client finds an empty directory and takes it for the cluster's tree.
             started(tools.get()::stopServing);
             started(mount.get().runFiles()::stopping);
+        }
+        if (isOfSystem()) {
+            started(tabWatch).start(); // stops first: its script would wait for an ended IPC
         }
     }
 
