@@ -183,15 +183,10 @@ public record HistoryTab(
     /** Plans one file only: the change may have touched others, which the user may not see. */
     private UndoPlan planFile(HistoryView view, TabUser user, long number, ChangedFile file)
             throws IOException {
+        AllowList allowed = new AllowList(user, view.guests(), node);
         try (OpenPast past = OpenPast.of(data)) {
-            return new Undo(view, past, RestorationTarget.of(tree), WITHIN_BUDGET)
+            return new Undo(view, past, RestorationTarget.of(tree), WITHIN_BUDGET, allowed::author)
                     .of(number, new Subject.OfPath(file.path()));
-        } catch (RefusedException refused) {
-            // A conflict ends with the author of the later change.
-            String[] parts = refused.reason().split(", by ", 2);
-            throw user.readsLog() || parts.length == 1
-                    ? refused
-                    : new RefusedException(parts[0], "undo the later change first");
         }
     }
 }

@@ -101,15 +101,16 @@ class TabUndoTest {
     }
 
     @Test
-    void shouldNameWhoStandsInTheWayOnlyToReadersOfTheLog() throws IOException {
+    void shouldNameWhoStandsInTheWayOnlyAsTheListDoes() throws IOException {
         history.save("a@pve", WEB, "cores: 1\n");
         long change = history.save("a@pve", WEB, "cores: 2\n");
         history.save("bob@pve", WEB, "cores: 3\n");
 
         assertTrue(refusal(ROOT, 100, change).contains("by bob@pve"));
+        assertTrue(
+                refusal(user("bob@pve", "/vms/100=VM.Audit"), 100, change).contains("by bob@pve"));
         assertEquals(
-                "change %d cannot be undone: cores of vm 100 was changed again; undo the later change first"
-                        .formatted(change),
+                refusal(ROOT, 100, change).replace("bob@pve", "another user"),
                 refusal(OWNER, 100, change));
     }
 

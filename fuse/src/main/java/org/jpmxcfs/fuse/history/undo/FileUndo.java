@@ -3,11 +3,11 @@ package org.jpmxcfs.fuse.history.undo;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
-import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.GuestIdentity;
 import org.jpmxcfs.fuse.history.RestorationPlan;
 import org.jpmxcfs.fuse.history.RestorationTarget;
@@ -35,7 +35,8 @@ record FileUndo(
         LaterChanges later,
         Draft draft,
         RestorationTarget target,
-        Timeline timeline) {
+        Timeline timeline,
+        Function<ChangeHead, String> authors) {
     private static final Pattern OF_SEVERAL =
             Pattern.compile(UndoNote.TASK + " (\\d{1,18})-(\\d{1,18})(@.*)?");
 
@@ -238,7 +239,7 @@ record FileUndo(
             return new RefusedException(what, file.pathBefore().isPresent() ? whole : "");
         }
         ChangeHead by = causes.get(causes.size() - 1);
-        String user = by.by().isKnown() ? new AuthorText().user(by.by()) : by.node();
+        String user = by.by().isKnown() ? authors.apply(by) : by.node();
         return new RefusedException(
                 "%s, by %s in change %d".formatted(what, user, by.number()),
                 "undo that one first" + (file.pathBefore().isPresent() ? ", or " + whole : ""));

@@ -7,7 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.history.AuthorText;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.EditSearch;
 import org.jpmxcfs.fuse.history.Moment;
@@ -35,10 +37,26 @@ public final class Undo {
     private final OpenPast past;
     private final RestorationTarget target;
     private final FileVersions versions;
+    private final Function<ChangeHead, String> authors;
 
     /** The past must be opened after the view, so that it has all of the view's entries. */
     public Undo(
             HistoryView view, OpenPast past, RestorationTarget target, ProgressListener progress) {
+        this(view, past, target, progress, head -> new AuthorText().user(head.by()));
+    }
+
+    /**
+     * The same for a reader who may not know every author.
+     *
+     * @param authors what a refusal calls the author of a change that stands in the way
+     */
+    public Undo(
+            HistoryView view,
+            OpenPast past,
+            RestorationTarget target,
+            ProgressListener progress,
+            Function<ChangeHead, String> authors) {
+        this.authors = authors;
         this.view = view;
         this.past = past;
         this.target = target;
@@ -201,7 +219,15 @@ public final class Undo {
         Draft draft = new Draft(before);
         for (ChangedFile file : change.files()) {
             LaterChanges later = new LaterChanges(view, versions, file, takenBack);
-            new FileUndo(change.head(), file, versions, later, draft, target, past.timeline())
+            new FileUndo(
+                            change.head(),
+                            file,
+                            versions,
+                            later,
+                            draft,
+                            target,
+                            past.timeline(),
+                            authors)
                     .plan(named);
         }
         List<String> notes = draft.notes().subList(before.notes().size(), draft.notes().size());
