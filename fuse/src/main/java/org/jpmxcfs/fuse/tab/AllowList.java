@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.history.AuthorText;
@@ -108,6 +109,9 @@ final class AllowList {
             if (guest.isDestroyed() || !user.auditsGuest(guest.path().id())) {
                 return List.of();
             }
+            // A file that was renamed also has the objects of its former name.
+            OptionalLong id = OptionalLong.of(guest.path().id());
+            objects = objects.stream().filter(object -> object.key().guest().equals(id)).toList();
             if (isFromBefore(file, guest)) {
                 objects = withoutEarlierValues(objects);
             }

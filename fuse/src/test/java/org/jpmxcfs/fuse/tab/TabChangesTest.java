@@ -142,6 +142,20 @@ class TabChangesTest {
     }
 
     @Test
+    void shouldShowNothingOfTheGuestWhoseFirewallWasRenamed() throws IOException {
+        history.save("bob@pve", WEB, "name: web\n");
+        history.save("bob@pve", ClusterStory.vm("node1", 101), "name: db\n");
+        history.save("bob@pve", "firewall/101.fw", "[RULES]\nIN DROP\n");
+        history.story().later(ClusterStory.VIM).move("firewall/101.fw", "firewall/100.fw");
+
+        for (TabQuery query : List.of(ofGuest(100), ALL)) {
+            assertEquals(
+                    List.of("guest-firewall 100 web", "vm 100 web"),
+                    rows(OWNER, query).stream().map(Row::object).toList());
+        }
+    }
+
+    @Test
     void shouldFollowAGuestThroughSnapshotsAndNodes() throws IOException {
         String moved = ClusterStory.vm("node2", 100);
         history.save("a@pve", WEB, "cores: 1\n");
