@@ -197,6 +197,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             return;
         }
         warnWithout("--with-private", "--fast-export", "--patch");
+        requireBeside("--objects", "--json");
         if (withPatch && (json.isWanted() || changes.isBySteps(false))) {
             throw misuse("--patch shows whole changes, to people: leave out --steps and --json");
         }

@@ -73,12 +73,12 @@ public final class UndoCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        if (number.isPresent() == by.isPresent()) {
-            throw misuse("give either the number of a change or --by");
-        }
         requireBeside("--by", "--since");
         requireBeside("--since", "--by");
         requireBeside("--until", "--by");
+        if (number.isPresent() == by.isPresent()) {
+            throw misuse("give either the number of a change or --by");
+        }
         LiveMount mount = mountOption.find();
         new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask)
                 .run(plan(mount), mount.status());
