@@ -58,8 +58,8 @@ public final class GuestIdentity {
         Optional<PathChange> deletion =
                 changes.stream().filter(GuestIdentity::isDeletion).findFirst();
         if (deletion.isEmpty()) {
-            // An editor creates the file again, too; only another UUID tells the difference.
-            return changes.isEmpty() || past.uuids().isEmpty() || present.uuids().isEmpty();
+            // An editor creates the file again, too, and a takeover hides what happened meanwhile.
+            return changes.isEmpty() || !past.isAnotherThan(present);
         }
         PathChange last = changes.get(changes.size() - 1);
         if (isDeletion(last)) {

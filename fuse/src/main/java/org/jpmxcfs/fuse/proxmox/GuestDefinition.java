@@ -60,6 +60,14 @@ public record GuestDefinition(String text) {
                 : !Collections.disjoint(uuids(), other.uuids());
     }
 
+    /** Whether both have a UUID or both have a network card, and they share no identity. */
+    public boolean isAnotherThan(GuestDefinition other) {
+        boolean areComparable =
+                (!uuids().isEmpty() && !other.uuids().isEmpty())
+                        || (!networkCards().isEmpty() && !other.networkCards().isEmpty());
+        return areComparable && !hasSameIdentity(other);
+    }
+
     public Set<String> uuids() {
         return found(UUID);
     }

@@ -5,13 +5,11 @@ import static org.jpmxcfs.fuse.history.view.ViewSchema.OPEN;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
@@ -106,16 +104,12 @@ final class ObjectRecorder {
         if (cause.change().filter(change -> change.isTakeover).isEmpty()) {
             return false;
         }
-        Set<String> old = uuids(from.before());
-        Set<String> now = uuids(to.after());
-        return !old.isEmpty() && !now.isEmpty() && Collections.disjoint(old, now);
+        return definition(from.before()).isAnotherThan(definition(to.after()));
     }
 
-    private static Set<String> uuids(Version version) {
-        return version.objects()
-                .flatMap(ObjectFile::content)
-                .map(content -> GuestDefinition.of(content).uuids())
-                .orElse(Set.of());
+    private static GuestDefinition definition(Version version) {
+        return GuestDefinition.of(
+                version.objects().flatMap(ObjectFile::content).orElse(new byte[0]));
     }
 
     private void recordLife(

@@ -361,6 +361,17 @@ class HistoryViewTest {
     }
 
     @Test
+    void shouldTellGuestsWithoutAUuidApartByTheirNetworkCardsInATakeover() throws IOException {
+        String path = vm("node2", 104);
+        story.later(VIM).save(path, "net0: virtio=BC:24:11:00:00:02\n");
+        story.later(VIM).cutOff().save(path, "net0: virtio=BC:24:11:00:00:03\n").takeOver();
+
+        try (HistoryView view = story.view()) {
+            assertEquals(2, view.guests().withId(104).size());
+        }
+    }
+
+    @Test
     void shouldFindWhereAValueCameAndWent() throws IOException {
         story.later(VIM).edit(DB, "4096", "1");
         story.later(VIM).edit(DB, "scsi1: nas:vm-103-disk-1,size=8G\n", "");
