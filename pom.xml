@@ -17,7 +17,7 @@
     </license>
   </licenses>
 
-  <!-- The arrows between the modules are drawn in README.md and held by ArchitectureTest in bench. -->
+  <!-- The arrows between the modules are drawn in docs/internals/architecture.md and held by ArchitectureTest in bench. -->
   <modules>
     <module>log</module>
     <module>materializer</module>
@@ -32,23 +32,23 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <chronicle-queue.version>2026.4</chronicle-queue.version>
-    <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <jnr-fuse.version>0.5.8</jnr-fuse.version>
-    <jnr-ffi.version>2.2.16</jnr-ffi.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <netty.version>4.2.22.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
-    <java-diff-utils.version>4.12</java-diff-utils.version>
-    <lit-html.version>3.3.1</lit-html.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
+    <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <junit.version>6.1.3</junit.version>
-    <selenium.version>4.53.0</selenium.version>
-    <archunit.version>1.5.0</archunit.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <selenium.version>4.55.0</selenium.version>
+    <archunit.version>1.5.1</archunit.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>
 
     <!-- Chronicle Queue reaches into the JDK; JDK 24 and later also ask before native access. -->
@@ -347,6 +347,11 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>

@@ -167,6 +167,27 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The software bill of materials, for the package and the tarball. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputFormat>json</outputFormat>
+              <outputDirectory>${app.dir}</outputDirectory>
+              <outputName>sbom.cdx</outputName>
+              <skipAttach>true</skipAttach>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- After the libraries are there: makes them ready for archives of classes, and writes build-id. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

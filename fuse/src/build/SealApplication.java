@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -49,6 +50,7 @@ final class SealApplication {
 
     public static void main(String[] args) throws Exception {
         Path application = Path.of(args[0]);
+        removeUnusedLibraries(application);
         List<Path> libraries = jars(application.resolve("lib"));
         try (URLClassLoader known = new URLClassLoader(urls(libraries), null)) {
             for (Path library : libraries) {
@@ -73,6 +75,19 @@ final class SealApplication {
             digest.update(Files.readAllBytes(file));
         }
         return HexFormat.of().formatHex(digest.digest(), 0, 16);
+    }
+
+    /** An earlier build may have left other versions, which a package would ship. */
+    private static void removeUnusedLibraries(Path application) throws IOException {
+        try (JarFile main = new JarFile(application.resolve("jpmxcfs.jar").toFile())) {
+            String classPath = main.getManifest().getMainAttributes().getValue("Class-Path");
+            List<String> used = List.of(classPath.split(" "));
+            for (Path library : jars(application.resolve("lib"))) {
+                if (!used.contains("lib/" + library.getFileName())) {
+                    Files.delete(library);
+                }
+            }
+        }
     }
 
     /** Does nothing to a library that has nothing of both, or that was rewritten before. */

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonMetaSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.NonValidationKeyword;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.keyword.NonValidationKeyword;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,16 +37,12 @@ class DescriptionTest {
     private static final String GUEST = "nodes/node1/qemu-server/100.conf";
 
     /** The rules for schemas in OpenAPI 3.1; all else in a description is no rule. */
-    private static final JsonMetaSchema RULES =
-            JsonMetaSchema.builder(JsonMetaSchema.getV202012())
+    private static final Dialect RULES =
+            Dialect.builder(Dialects.getDraft202012())
                     .unknownKeywordFactory((word, context) -> new NonValidationKeyword(word))
                     .build();
 
-    private static final JsonSchemaFactory SCHEMAS =
-            JsonSchemaFactory.builder()
-                    .defaultMetaSchemaIri(RULES.getIri())
-                    .metaSchema(RULES)
-                    .build();
+    private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDialect(RULES);
 
     @TempDir Path dir;
     private ServedNode node;
@@ -225,8 +223,9 @@ class DescriptionTest {
     private void requireValid(String place, JsonNode answer) {
         ObjectNode whole = description.deepCopy();
         whole.put("$ref", place);
-        Set<ValidationMessage> faults = SCHEMAS.getSchema(whole).validate(answer);
-        assertEquals(Set.of(), faults, answer::toPrettyString);
+        Schema schema = SCHEMAS.getSchema(whole.toString(), InputFormat.JSON);
+        List<?> faults = schema.validate(answer.toString(), InputFormat.JSON);
+        assertEquals(List.of(), faults, answer::toPrettyString);
     }
 
     private static JsonNode parse(String text) throws Exception {

@@ -3,13 +3,18 @@ package org.jpmxcfs.fuse.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +72,7 @@ class PackageIT {
                 CommandRun.of("dpkg-deb", "--field", files.get(2), "Package").out());
         assertTrue(made.err().endsWith("apt install " + files.get(0) + "\n"), made::toString);
         String version = CommandRun.of("dpkg-deb", "--field", files.get(0), "Version").out();
+        requireReproducible(files.get(1));
         installRunAndRemove(files.get(0), version.strip());
         unpackAndRun(files.get(1), version.strip());
     }
@@ -180,7 +186,30 @@ class PackageIT {
 
     private void unpackAndRun(String tarball, String version) throws IOException {
         CommandRun.of("tar", "-C", root.toString(), "-xf", tarball).requireSuccess();
-        requireMainJob(root.resolve("jpmxcfs-" + version + "/bin/jpmxcfs").toString(), version);
+        Path unpacked = root.resolve("jpmxcfs-" + version);
+        requireMainJob(unpacked.resolve("bin/jpmxcfs").toString(), version);
+        requireEachLibraryInTheBillOfMaterials(unpacked);
+    }
+
+    private static void requireEachLibraryInTheBillOfMaterials(Path unpacked) throws IOException {
+        JsonNode bill = new ObjectMapper().readTree(unpacked.resolve("sbom.cdx.json").toFile());
+        Set<String> listed = new TreeSet<>();
+        for (JsonNode library : bill.get("components")) {
+            listed.add(library.get("name").asText() + "-" + library.get("version").asText());
+        }
+        Set<String> shipped = new TreeSet<>();
+        for (Path jar : filesBelow(unpacked.resolve("lib"))) {
+            shipped.add(jar.getFileName().toString().replaceFirst("(-native)?\\.jar$", ""));
+        }
+        assertEquals(shipped, listed);
+    }
+
+    private void requireReproducible(String tarball) throws IOException {
+        Path again = root.resolve("again.tar.gz");
+        Files.setLastModifiedTime(Daemon.BUILT.resolve("version"), FileTime.from(Instant.now()));
+        CommandRun.of("src/build/tarball", Daemon.BUILT.toString(), again.toString())
+                .requireSuccess();
+        assertEquals(-1, Files.mismatch(Path.of(tarball), again));
     }
 
     private void requireMainJob(String program, String version) throws IOException {
