@@ -89,7 +89,7 @@ class HistoryIT {
     @Test
     void shouldBringBackADirectoryAndLeaveAMigratedGuestOnItsNode() throws Exception {
         // given
-        Path firewall = Files.createDirectory(daemon.mount("firewall"));
+        Path firewall = Files.createDirectory(daemon.mount("rules"));
         Files.writeString(firewall.resolve("cluster.fw"), "a");
         Files.writeString(firewall.resolve("100.fw"), "b");
         Path guests = daemon.mount("nodes/node1/qemu-server");
