@@ -109,9 +109,9 @@ class HistoryIT {
         // then
         assertEquals(
                 """
-                keep     firewall/new.fw
-                replace  firewall/100.fw  7 -> 1 bytes
-                create   firewall/cluster.fw  1 bytes
+                keep     rules/new.fw
+                replace  rules/100.fw  7 -> 1 bytes
+                create   rules/cluster.fw  1 bytes
                 """,
                 restored.out());
         assertEquals("a", Files.readString(firewall.resolve("cluster.fw")));
