@@ -183,12 +183,12 @@ class FiveNodesIT {
             patiently(() -> Files.writeString(member.path("mainland"), member.name()));
         }
         assertFalse(Files.exists(leader.path("mainland")));
-        Until.holds("only two are linked", () -> online(leader) == 2);
+        Until.holds("no read-only member is online", () -> online(leader) == 1);
         cut.forEach(member -> member.host().plugIn());
         cluster.awaitQuorate();
         cluster.awaitEqual();
         assertEquals(left.get(2).name(), Files.readString(leader.path("mainland")));
-        Until.holds("all are linked", () -> online(leader) == 5);
+        Until.holds("all are online", () -> online(leader) == 5);
         Until.holds("all have the same digest", () -> leader.findsAlike(5));
     }
 
