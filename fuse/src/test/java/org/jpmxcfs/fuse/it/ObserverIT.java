@@ -258,7 +258,8 @@ class ObserverIT {
                 });
         observer.destroy();
         assertEquals(0, observer.waitFor());
-        assertTrue(run(launcher("health")).out().contains("systemctl start jpmxcfs-observe"));
+        String advice = run(launcher("health")).out();
+        assertTrue(advice.contains("start it with 'jpmxcfs observe'"), advice);
     }
 
     @Test
