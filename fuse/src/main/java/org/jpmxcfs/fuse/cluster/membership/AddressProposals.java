@@ -87,7 +87,7 @@ public final class AddressProposals {
         links.get().publish(PROPOSAL_KEY, StatusJson.bytes(current));
     }
 
-    /** What stands against this node's proposal so far, one line each. Offline members do not. */
+    /** What blocks this node's proposal so far, one line each. Offline members do not. */
     public synchronized List<String> obstacles(NewAddresses wanted) throws RefusedException {
         if (current == null || current.from() != self || !wanted.equals(asked)) {
             throw new RefusedException(

@@ -110,7 +110,7 @@ final class ClusterCheck {
                 add(
                         FindingCode.NODE_NOT_MEMBER,
                         Printable.path(GuestPath.NODES + node),
-                        "is no member of the cluster; if it is gone for good, run 'jpmxcfs node remove %s'"
+                        "is no member of the cluster; if it is gone permanently, run 'jpmxcfs node remove %s'"
                                 .formatted(Printable.name(node)),
                         ConfigFiles.node(node));
             }

@@ -109,7 +109,7 @@ class ConfigCheckTest {
                         "firewall/cluster.fw, line 2: Proxmox ignores it: ports need a protocol that has them, such as -p tcp",
                         "firewall/cluster.fw, line 3: Proxmox ignores it: there is no group Web; names of groups are in lower case",
                         "corosync.conf: expected_votes is 3, and the nodes have 8",
-                        "nodes/rostock: is no member of the cluster; if it is gone for good, run 'jpmxcfs node remove rostock'"),
+                        "nodes/rostock: is no member of the cluster; if it is gone permanently, run 'jpmxcfs node remove rostock'"),
                 lines(
                         Map.of(
                                 "corosync.conf",

@@ -201,7 +201,7 @@ public final class NodeCommand extends CommandGroup {
     @Command(
             name = "remove",
             description = {
-                "Remove another node that is off for good, or was separated: from the cluster, with its"
+                "Remove another node that is permanently off, or was separated: from the cluster, with its"
                         + " files, jobs, HA rules and SSH keys. It first shows what will change, and asks.",
                 "The removed files are kept in a copy. An interrupted removal can be run again."
             },
