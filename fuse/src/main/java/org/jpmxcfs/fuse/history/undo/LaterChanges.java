@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.view.Change;
 import org.jpmxcfs.fuse.history.view.ChangeHead;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.ChangedFile;
@@ -124,7 +125,10 @@ final class LaterChanges {
                                                         place.key,
                                                         Optional.of(place.setting)))
                         .toList();
-        versions.load(candidates.stream().map(Later::file).toList());
+        versions.load(
+                candidates.stream()
+                        .map(later -> new Change(later.head, List.of(later.file)))
+                        .toList());
         List<Step> standing = new ArrayList<>();
         for (Later later : candidates) {
             SettingChange change =

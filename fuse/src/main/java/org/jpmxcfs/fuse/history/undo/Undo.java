@@ -111,7 +111,7 @@ public final class Undo {
                 ChangeQuery.of(Subject.OfPath.EVERYTHING, filter),
                 change -> change.head().taskType().equals(UndoNote.TASK) || changes.add(change));
         Collections.reverse(changes);
-        versions.load(changes.stream().flatMap(change -> change.files().stream()).toList());
+        versions.load(changes);
         Draft draft = new Draft(target);
         Set<Long> takenBack = new HashSet<>();
         List<ChangeHead> undone = new ArrayList<>();
@@ -202,7 +202,7 @@ public final class Undo {
     }
 
     private UndoPlan plan(Change change, Optional<String> named) throws IOException {
-        versions.load(change.files());
+        versions.load(List.of(change));
         try {
             Draft draft = undo(change, new Draft(target), Set.of(), named);
             return new UndoPlan(List.of(change.head()), List.of(), draft.notes(), draft.plan());
