@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a daemon does of which nobody wants anything. */
 class IdleIT {
-    /** A timer of Java makes 4 of them; other threads of Java wake up once a minute. */
+    /** A timer of Java makes 4, and two checks of files 2; other threads wake up once a minute. */
     static final int WAKE_UPS_MAX = 10;
 
     @AutoClose private Daemon daemon;

@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class ViewKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ViewKeeper.class);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The rest after a round that left the view as it was. A reader ends it. */
+    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long LAG_NANOS_MAX = TimeUnit.MINUTES.toNanos(30);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
@@ -112,6 +116,7 @@ public final class ViewKeeper implements AutoCloseable {
     private long advance() throws IOException {
         long question = questions.get();
         boolean isAwaited = question > newest.question();
+        long storedBefore = newest.storedIndex();
         long last = appliedIndex.getAsLong();
         long startNanos = System.nanoTime();
         try {
@@ -135,7 +140,8 @@ public final class ViewKeeper implements AutoCloseable {
             return isAwaited ? 0 : restNanos;
         }
         currentNanos = System.nanoTime();
-        return Math.max(LOOK_NANOS, restNanos);
+        boolean isQuiet = newest.storedIndex() == storedBefore;
+        return Math.max(isQuiet ? QUIET_NANOS : LOOK_NANOS, restNanos);
     }
 
     private void runRound() throws IOException {
