@@ -74,6 +74,13 @@ sub all_guests {
     return map { "/vms/$_" } 0, keys %{ $guests->{ids} // {} };
 }
 
+# The paths of users, storages and networks on which privileges may differ: those that permissions or pools name, all of
+# which root has, and below each root one that shows what is inherited.
+sub other_objects {
+    my $named = PVE::RPCEnvironment::get()->get_effective_permissions('root@pam');
+    return (map { ($_, "$_/0") } qw(/access /storage /sdn)), grep { m{\A/(?:access|storage|sdn)/} } keys %$named;
+}
+
 sub changes {
     my ($parameters, @paths) = @_;
     my %query = (
@@ -163,7 +170,7 @@ add_route(
     needs => ['/', ['Sys.Audit']],
     takes => {},
     code => sub {
-        my $user = user_with(qw(/access /storage /sdn), all_guests());
+        my $user = user_with(other_objects(), all_guests());
         return Jpmxcfs::Daemon::ask({ request => 'tab-findings', user => $user });
     },
 );

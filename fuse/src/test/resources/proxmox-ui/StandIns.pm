@@ -37,6 +37,7 @@ sub PVE::RESTHandler::register_method {
 sub PVE::RPCEnvironment::get { return bless {}, 'PVE::RPCEnvironment' }
 sub PVE::RPCEnvironment::get_user { return 'carol@pve' }
 sub PVE::RPCEnvironment::permissions { return $_[2] eq '/vms/100' ? { 'VM.Audit' => 0 } : {} }
+sub PVE::RPCEnvironment::get_effective_permissions { return { '/storage/nas' => {}, '/pool/web' => {} } }
 
 sub PVE::Service::pveproxy::get_index { return bless { content => $PAGE }, 'Response' }
 sub LWP::UserAgent::new { return bless {}, 'LWP::UserAgent' }

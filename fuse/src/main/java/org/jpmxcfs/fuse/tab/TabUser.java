@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.tab;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,9 +39,7 @@ public record TabUser(String name, Map<String, Set<String>> privileges) {
 
     /** Whether guests inherit the privilege, and none is an exception. */
     boolean auditsAllGuests() {
-        return has(ANY_GUEST, VM_AUDIT)
-                && privileges.keySet().stream()
-                        .allMatch(path -> !path.startsWith(GUESTS) || has(path, VM_AUDIT));
+        return has(ANY_GUEST, VM_AUDIT) && hasBelow(GUESTS, VM_AUDIT);
     }
 
     boolean auditsNode(String node) {
@@ -56,14 +53,26 @@ public record TabUser(String name, Map<String, Set<String>> privileges) {
     /** Whether the user may read all that a finding of {@code check} can name. */
     boolean auditsEverything() {
         return auditsAllGuests()
-                && List.of("/", "/access").stream().allMatch(path -> has(path, SYS_AUDIT))
-                && has("/storage", "Datastore.Audit")
-                && has("/sdn", "SDN.Audit");
+                && auditsDatacenter()
+                && hasBelow("/nodes/", SYS_AUDIT)
+                && hasThroughout("/access", SYS_AUDIT)
+                && hasThroughout("/storage", "Datastore.Audit")
+                && hasThroughout("/sdn", "SDN.Audit");
     }
 
     /** Whether Proxmox's cluster log shows this user what others did. */
     boolean readsLog() {
         return has("/", "Sys.Syslog");
+    }
+
+    private boolean hasThroughout(String root, String privilege) {
+        return has(root, privilege) && hasBelow(root + '/', privilege);
+    }
+
+    /** Whether none of the given paths with this prefix is an exception. */
+    private boolean hasBelow(String prefix, String privilege) {
+        return privileges.keySet().stream()
+                .allMatch(path -> !path.startsWith(prefix) || has(path, privilege));
     }
 
     private boolean has(String path, String privilege) {

@@ -221,7 +221,16 @@ class TabChangesTest {
         String rest = " /=Sys.Audit /access=Sys.Audit /storage=Datastore.Audit /sdn=SDN.Audit";
 
         assertEquals(none, HistoryTab.findings(user("a@pve", ALL_GUESTS + rest), () -> none));
-        for (String lacking : List.of("/vms/101", "/access", "/storage", "/sdn")) {
+        for (String lacking :
+                List.of(
+                        "/vms/101",
+                        "/nodes/node2",
+                        "/access",
+                        "/access/groups/ops",
+                        "/storage",
+                        "/storage/nas",
+                        "/sdn",
+                        "/sdn/zones/dmz")) {
             TabUser user = user("a@pve", ALL_GUESTS + rest + " " + lacking + "=");
             assertThrows(RefusedException.class, () -> HistoryTab.findings(user, () -> none));
         }

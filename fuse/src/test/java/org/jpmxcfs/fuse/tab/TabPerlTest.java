@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.it.CommandRun;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +122,37 @@ class TabPerlTest {
                 assertEquals("409 there is no guest 101\n", patiently("guest_changes", "vmid=101"));
             }
         }
+    }
+
+    @Test
+    void shouldPassEveryPathThatMayBeAnExceptionWithARequestForFindings() {
+        AtomicReference<TabUser> user = new AtomicReference<>();
+        Handlers handlers = new Handlers();
+        handlers.answer(
+                Request.CheckForTab.class,
+                asked -> {
+                    user.set(asked.user());
+                    return new Findings(List.of());
+                });
+        try (ControlServer server = new ControlServer(socket(), handlers)) {
+            server.start(false);
+
+            patiently("findings");
+        }
+
+        assertEquals(
+                List.of(
+                        "/access",
+                        "/access/0",
+                        "/sdn",
+                        "/sdn/0",
+                        "/storage",
+                        "/storage/0",
+                        "/storage/nas"),
+                user.get().privileges().keySet().stream()
+                        .filter(path -> !path.matches("/|/(nodes|vms)/.*"))
+                        .sorted()
+                        .toList());
     }
 
     @Test
