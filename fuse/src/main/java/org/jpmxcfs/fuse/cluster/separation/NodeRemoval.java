@@ -58,7 +58,7 @@ public record NodeRemoval(
         for (OrderStatus.Member other : order.members()) {
             if (other.isLinked() && other.name().equals(node)) {
                 throw new UserException(
-                        "%s is online: run 'jpmxcfs node separate' there, or switch it off for good"
+                        "%s is online: run 'jpmxcfs node separate' there, or switch it off permanently"
                                 .formatted(node));
             }
             // A node that gets another name runs under the earlier one until its next start.
@@ -66,7 +66,7 @@ public record NodeRemoval(
                     && isMember
                     && other.id() == Integer.toUnsignedLong(configured.get().id())) {
                 throw new UserException(
-                        "%s is online as %s: run 'jpmxcfs node rename %2$s %1$s' there, or switch it off for good"
+                        "%s is online as %s: run 'jpmxcfs node rename %2$s %1$s' there, or switch it off permanently"
                                 .formatted(node, other.name()));
             }
         }

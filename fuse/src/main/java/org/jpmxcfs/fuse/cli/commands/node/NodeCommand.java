@@ -228,7 +228,7 @@ public final class NodeCommand extends CommandGroup {
         }
         requireQuorum(mount);
         Obstacle.requireAccepted(removal.obstacles(), accepted.risks);
-        options.confirm("The machine of " + node + " must be off for good, or separated.");
+        options.confirm("The machine of " + node + " must be permanently off, or separated.");
         // Meanwhile guests may have been moved away, and the node may have come back.
         mount = LiveMount.at(mount.point());
         removal = removal(node, mount);
@@ -255,8 +255,8 @@ public final class NodeCommand extends CommandGroup {
         throw new UserException(
                 "the cluster has no quorum, so nothing can be changed: "
                         + (isCorosync
-                                ? "if the missing nodes are off for good, run 'pvecm expected 1' first"
-                                : "start more nodes; if they are lost for good, see 'jpmxcfs cluster recover --help'"));
+                                ? "if the missing nodes are permanently off, run 'pvecm expected 1' first"
+                                : "start more nodes; if they are lost permanently, see 'jpmxcfs cluster recover --help'"));
     }
 
     private static void show(

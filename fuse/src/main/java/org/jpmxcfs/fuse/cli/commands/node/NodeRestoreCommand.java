@@ -128,7 +128,9 @@ final class NodeRestoreCommand extends PrintingCommand {
             show(plan, data);
             if (!options.isDryRun()) {
                 options.confirm(
-                        "The old machine of " + plan.manifest().node() + " must be off for good.");
+                        "The old machine of "
+                                + plan.manifest().node()
+                                + " must be permanently off.");
                 restore(plan, content.path(), data);
             }
         }

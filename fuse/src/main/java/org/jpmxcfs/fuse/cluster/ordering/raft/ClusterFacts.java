@@ -137,7 +137,7 @@ record ClusterFacts(
         String unpowered = inDoubt(MemberReport.POWER_FAILURE);
         String outdated = inDoubt(MemberReport.OLDER_DATA);
         if (awaited != null && outdated != null) {
-            return "the data of %s is repaired, an older copy or new, and only %s may have what is missing there: start it; if it is lost for good, see 'jpmxcfs cluster recover --help'"
+            return "the data of %s is repaired, an older copy or new, and only %s may have what is missing there: start it; if it is lost permanently, see 'jpmxcfs cluster recover --help'"
                     .formatted(outdated, awaited);
         }
         return awaited == null || unpowered == null
