@@ -31,6 +31,8 @@ import org.junit.jupiter.api.function.Executable;
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HistoryIT {
+    private static final Path BASH = Path.of("/bin/bash");
+
     @AutoClose private Daemon daemon;
     private int guestId = 1000;
 
@@ -119,6 +121,51 @@ class HistoryIT {
         assertEquals(0, ofGuests.status());
         assertTrue(ofGuests.err().contains("stays on node2"), ofGuests::toString);
         assertEquals(others, Snapshot.of(guests));
+    }
+
+    @Test
+    void shouldAskWhoeverTypesARestoreButNoScript() throws Exception {
+        // given
+        Path guest = Files.writeString(daemon.mount(config), "cores: 1\n");
+        String restore = "%s restore %s --at=%d".formatted(Daemon.launcher(), guest, lastIndex());
+        Path script = Files.writeString(daemon.beside("restore.sh"), restore + "\n");
+        Files.writeString(guest, "cores: 2\n");
+
+        // when
+        TypedCommand declined = TypedCommand.of(BASH, restore, "");
+
+        // then
+        assertTrue(declined.shown().contains("cores 2 -> 1"), declined::shown);
+        assertEquals(1, declined.status(), declined::shown);
+        assertEquals("cores: 2\n", Files.readString(guest));
+
+        // when
+        TypedCommand scripted = TypedCommand.of(BASH, "bash " + script, "n");
+
+        // then
+        assertFalse(scripted.hasAsked(), scripted::shown);
+        assertEquals("cores: 1\n", Files.readString(guest));
+    }
+
+    @Test
+    void shouldListVersionsAndAskBeforeARedactionInAShellThatWasUpgraded() throws Exception {
+        // given
+        Path file = Files.writeString(daemon.mount("pasted"), "made-up password\n");
+        long index = lastIndex();
+        Files.writeString(file, "nothing\n");
+        Path bash = Files.copy(BASH, daemon.beside("bash"));
+        String line =
+                "rm %s; %s history redact %s --at=%d --json"
+                        .formatted(bash, Daemon.launcher(), file, index);
+
+        // when
+        TypedCommand typed = TypedCommand.of(bash, line, "y");
+
+        // then
+        assertTrue(
+                typed.shown().matches("(?s).*entry " + index + " +pasted.*Remove the contents.*"),
+                typed::shown);
+        assertEquals(0, typed.status(), typed::shown);
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.commands;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.Console;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +98,9 @@ public final class HistoryRedactCommand extends PrintingCommand {
             found = RedactionSearch.of(past, name, sought, user, node, progress);
         }
         if (!json.isWanted()) {
-            printVersions(found);
+            printVersions(found, out);
+        } else if (!isDryRun && yes.asksAsTyped()) {
+            printVersions(found, err);
         }
         boolean isDone = false;
         List<String> ofPmxcfs = KnownHashes.missing(mount.status().order(), mount.data());
@@ -119,17 +122,17 @@ public final class HistoryRedactCommand extends PrintingCommand {
         print(treePath, found, isDone, mount, ofPmxcfs);
     }
 
-    private void printVersions(RedactionSearch.Found found) {
-        out.println("These versions lose their content:");
+    private static void printVersions(RedactionSearch.Found found, PrintWriter people) {
+        people.println("These versions lose their content:");
         for (RedactionSearch.Version version : found.versions()) {
-            out.println(
+            people.println(
                     "  %s  entry %d  %s"
                             .formatted(
                                     Facts.timeOfMillis(version.timeMillis()),
                                     version.index(),
                                     Printable.path(version.path())));
         }
-        out.flush();
+        people.flush();
     }
 
     private String text() throws IOException {

@@ -16,6 +16,9 @@ public final class YesOption {
     /** In /proc/PID/stat, the process group follows the name, the state and the parent. */
     private static final Pattern GROUP = Pattern.compile("(?s).*\\) \\S \\d+ (\\d+) .*");
 
+    /** The kernel marks the program of a shell that is older than an upgrade of its package. */
+    private static final Pattern SHELL = Pattern.compile(".*sh( \\(deleted\\))?");
+
     @Option(names = "--yes", description = "Do not ask.")
     private boolean isGiven;
 
@@ -29,6 +32,9 @@ public final class YesOption {
             throw new UserException("there is no terminal to ask on; if you are sure, give --yes");
         }
         String answer = terminal.readLine("%s [y/N] ", question);
+        if (answer == null) { // Ctrl-D, which ends no line
+            terminal.printf("%n");
+        }
         if (answer == null || !answer.strip().matches("(?i)y|yes")) {
             throw new UserException("nothing was changed");
         }
@@ -39,9 +45,17 @@ public final class YesOption {
      * called without {@code --yes}, also scripts that run on a terminal.
      */
     public void askIfTyped(String question) throws UserException {
-        if (Terminal.isAt(Terminal.INPUT) && Terminal.isAt(Terminal.OUTPUT) && isJobOfShell()) {
+        if (asksAsTyped()) {
             ask(question);
         }
+    }
+
+    /** Whether {@link #askIfTyped} will ask. */
+    public boolean asksAsTyped() {
+        return !isGiven
+                && Terminal.isAt(Terminal.INPUT)
+                && Terminal.isAt(Terminal.OUTPUT)
+                && isJobOfShell();
     }
 
     /** An interactive shell gives each command a process group; a script's shell does not. */
@@ -55,7 +69,7 @@ public final class YesOption {
                     && Long.parseLong(group.group(1)) == self.pid()
                     && self.parent()
                             .flatMap(parent -> parent.info().command())
-                            .filter(program -> program.endsWith("sh"))
+                            .filter(SHELL.asMatchPredicate())
                             .isPresent();
         } catch (IOException withoutProc) {
             return false;

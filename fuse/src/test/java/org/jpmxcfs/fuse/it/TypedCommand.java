@@ -1,0 +1,44 @@
+package org.jpmxcfs.fuse.it;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * A command line that an interactive shell has run on a terminal.
+ *
+ * @param shown all that the terminal has shown
+ */
+record TypedCommand(int status, String shown) {
+    private static final String QUESTION_END = "[y/N] ";
+
+    /** Runs a line, and types the answer if a question comes. */
+    static TypedCommand of(Path bash, String line, String answer)
+            throws IOException, InterruptedException {
+        // The shell would replace itself with its last command.
+        String shell = "\"$TYPED_IN\" --norc +o history -ic \"$TYPED; exit\"";
+        ProcessBuilder terminal = new ProcessBuilder("script", "-qec", shell, "/dev/null");
+        terminal.environment()
+                .putAll(Map.of("SHELL", "/bin/sh", "TYPED_IN", bash.toString(), "TYPED", line));
+        Process process = terminal.redirectErrorStream(true).start();
+        StringBuilder shown = new StringBuilder();
+        try (Reader screen = process.inputReader(StandardCharsets.UTF_8);
+                Writer keyboard = process.outputWriter(StandardCharsets.UTF_8)) {
+            for (int next = screen.read(); next >= 0; next = screen.read()) {
+                if (shown.append((char) next).toString().endsWith(QUESTION_END)) {
+                    keyboard.append(answer).append('\n').flush();
+                }
+            }
+            return new TypedCommand(process.waitFor(), shown.toString());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    boolean hasAsked() {
+        return shown.contains(QUESTION_END);
+    }
+}
