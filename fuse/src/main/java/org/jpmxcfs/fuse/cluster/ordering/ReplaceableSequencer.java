@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
@@ -26,21 +27,27 @@ public final class ReplaceableSequencer implements Sequencer {
     private static final Set<Refusal> OF_ENDED_ENGINE =
             EnumSet.of(Refusal.BUSY, Refusal.NO_QUORUM, Refusal.TIMED_OUT, Refusal.IO_ERROR);
 
+    private final LongSupplier nanoClock;
     private SubmitListener submitListener; // null if changes are not counted
     private volatile Sequencer current;
     private volatile Runnable quorumListener = () -> {};
     private volatile boolean isHolding;
-    private volatile boolean isReleased;
+    private volatile boolean isReleased = true;
     private volatile long holdsSinceNanos;
 
     public ReplaceableSequencer(Sequencer first) {
+        this(first, System::nanoTime);
+    }
+
+    ReplaceableSequencer(Sequencer first, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         current = first;
         first.onQuorumChange(this::quorumChanged);
     }
 
     public void hold() {
         if (!holds()) {
-            holdsSinceNanos = System.nanoTime();
+            holdsSinceNanos = nanoClock.getAsLong();
             isReleased = false;
             isHolding = true;
         }
@@ -61,7 +68,7 @@ public final class ReplaceableSequencer implements Sequencer {
         if (!isHolding) {
             return false;
         }
-        boolean isLate = System.nanoTime() - holdsSinceNanos >= HOLD_NANOS_MAX;
+        boolean isLate = nanoClock.getAsLong() - holdsSinceNanos >= HOLD_NANOS_MAX;
         if (isLate || (isReleased && current.isQuorate())) {
             isHolding = false;
             quorumListener.run();
@@ -109,7 +116,9 @@ public final class ReplaceableSequencer implements Sequencer {
                             || !OF_ENDED_ENGINE.contains(outcome.refusal())
                             || (!holds() && used == current);
             if (isOver) {
-                return outcome;
+                // An engine that has ended answers like a broken disk.
+                boolean isBetweenEngines = !isReleased && outcome.refusal() == Refusal.IO_ERROR;
+                return isBetweenEngines ? Outcome.refused(Refusal.BUSY) : outcome;
             }
         }
     }

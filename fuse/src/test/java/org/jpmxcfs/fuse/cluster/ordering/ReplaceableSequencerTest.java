@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
@@ -63,6 +64,26 @@ class ReplaceableSequencerTest {
 
         // then
         assertTrue(outcome.get(10, TimeUnit.MINUTES).isDone());
+    }
+
+    @Test
+    void shouldSayBusyAndNoErrorOfTheDiskWhenTheNextEngineTakesTenSeconds() {
+        // given
+        AtomicLong nanos = new AtomicLong();
+        ReplaceableSequencer slow =
+                new ReplaceableSequencer(new Engine(Outcome.refused(Refusal.IO_ERROR)), nanos::get);
+        assertEquals(Refusal.IO_ERROR, slow.submit(CHANGE).refusal());
+        slow.hold();
+
+        // when
+        nanos.set(TimeUnit.SECONDS.toNanos(10) - 1);
+        assertTrue(slow.holds());
+        nanos.incrementAndGet();
+
+        // then
+        assertEquals(Refusal.BUSY, slow.submit(CHANGE).refusal());
+        slow.release();
+        assertEquals(Refusal.IO_ERROR, slow.submit(CHANGE).refusal());
     }
 
     /** Answers every change alike. */

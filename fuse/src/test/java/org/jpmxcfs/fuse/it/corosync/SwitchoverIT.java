@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,6 +134,7 @@ class SwitchoverIT {
         for (Client client : clients) {
             client.isStopped = true;
             client.join();
+            assertTrue(client.writtenCount() > 0);
         }
         cluster.awaitEqual();
 
@@ -472,11 +474,11 @@ class SwitchoverIT {
 
     /** Returns when each client has written ten more files. */
     private static void awaitProgress(List<Client> clients) {
-        int[] before = clients.stream().mapToInt(client -> client.written.size()).toArray();
+        int[] before = clients.stream().mapToInt(Client::writtenCount).toArray();
         for (int i = 0; i < before.length; i++) {
             Client client = clients.get(i);
             int count = before[i] + 10;
-            Until.holds("clients write", () -> client.written.size() >= count);
+            Until.holds("clients write", () -> client.writtenCount() >= count);
         }
     }
 
@@ -493,9 +495,14 @@ class SwitchoverIT {
 
     /** Writes one file after the other. */
     private static final class Client extends Thread {
+        /** On a slow machine a change may wait for too long; it is tried again. */
+        private static final List<String> LATE =
+                List.of("Device or resource busy", "Connection timed out");
+
         private final CorosyncNode node;
         private final Pace pace;
         private final Queue<String> written = new ConcurrentLinkedQueue<>();
+        private volatile IOException failure; // that has ended it; null for none
         private volatile boolean isStopped;
         private volatile boolean hasMissedCluster; // in .members
         private volatile long longestNanos; // between two changes, since it was set to 0
@@ -508,22 +515,45 @@ class SwitchoverIT {
 
         @Override
         public void run() {
-            long lastNanos = System.nanoTime();
-            while (!isStopped) {
-                String name = getName() + "-" + written.size();
-                try {
-                    Files.writeString(node.path("written/" + name), name);
-                    written.add(name);
-                    long now = System.nanoTime();
-                    longestNanos = Math.max(longestNanos, now - lastNanos);
-                    lastNanos = now;
+            try {
+                long lastNanos = System.nanoTime();
+                while (!isStopped) {
+                    if (write(getName() + "-" + written.size())) {
+                        long now = System.nanoTime();
+                        longestNanos = Math.max(longestNanos, now - lastNanos);
+                        lastNanos = now;
+                    }
                     pace.pause(PAUSE_NANOS);
                     hasMissedCluster |=
                             !Files.readString(node.path(".members")).contains("\"cluster\"");
-                } catch (IOException notAcknowledged) {
-                    // On a slow machine a change may wait for too long; it is tried again.
                 }
+            } catch (IOException e) {
+                failure = e;
             }
+        }
+
+        /** Returns false after an error that the manual allows: EACCES, EBUSY or ETIMEDOUT. */
+        private boolean write(String name) throws IOException {
+            try {
+                Files.writeString(node.path("written/" + name), name);
+                written.add(name);
+                return true;
+            } catch (AccessDeniedException noQuorum) {
+                return false;
+            } catch (IOException e) {
+                if (LATE.stream().noneMatch(String.valueOf(e.getMessage())::endsWith)) {
+                    throw e;
+                }
+                return false;
+            }
+        }
+
+        /** How many files it has written; fails if it has met another error. */
+        int writtenCount() {
+            if (failure != null) {
+                throw new AssertionError("the client on " + getName() + " got " + failure, failure);
+            }
+            return written.size();
         }
     }
 }
