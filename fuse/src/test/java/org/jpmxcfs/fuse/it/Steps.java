@@ -2,11 +2,14 @@ package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.opentest4j.TestAbortedException;
 
 /** A scenario whose steps build on each other, and are reported each by its own name. */
 public final class Steps {
@@ -17,23 +20,43 @@ public final class Steps {
 
     /** The steps for a test factory. Those after one that fails are skipped. */
     public static Stream<DynamicTest> inOrder(DynamicTest... steps) {
-        AtomicReference<String> unfinished = new AtomicReference<>();
+        AtomicReference<String> failed = new AtomicReference<>();
         return Stream.of(steps)
                 .map(
                         step ->
-                                DynamicTest.dynamicTest(
-                                        step.getDisplayName(), () -> run(step, unfinished)));
+                                dynamicTest(
+                                        step.getDisplayName(),
+                                        () -> {
+                                            assumeTrue(
+                                                    failed.get() == null,
+                                                    () ->
+                                                            "an earlier step has failed: "
+                                                                    + failed.get());
+                                            run(step, failure -> failed.set(step.getDisplayName()));
+                                        }));
     }
 
-    private static void run(DynamicTest step, AtomicReference<String> unfinished) {
-        assumeTrue(
-                unfinished.compareAndSet(null, step.getDisplayName()),
-                () -> "an earlier step has failed: " + unfinished.get());
+    /**
+     * The same for steps that still say something after one has failed.
+     *
+     * @param recovery gets the failure, and undoes what that step has left behind
+     */
+    public static Stream<DynamicTest> recovering(
+            Consumer<AssertionError> recovery, DynamicTest... steps) {
+        return Stream.of(steps)
+                .map(step -> dynamicTest(step.getDisplayName(), () -> run(step, recovery)));
+    }
+
+    private static void run(DynamicTest step, Consumer<AssertionError> onFailure) {
         try {
             assertTimeoutPreemptively(TIME_MAX, step.getExecutable());
-        } catch (AssertionError failed) { // reports may only number the steps
-            throw new AssertionError(step.getDisplayName() + ": " + failed.getMessage(), failed);
+        } catch (TestAbortedException skipped) {
+            throw skipped;
+        } catch (Exception | AssertionError failure) { // reports may only number the steps
+            AssertionError named =
+                    new AssertionError(step.getDisplayName() + ": " + failure, failure);
+            onFailure.accept(named);
+            throw named;
         }
-        unfinished.set(null);
     }
 }

@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.it.cluster;
 
 import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -11,12 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.attribute.PosixFilePermission;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.it.Steps;
 import org.jpmxcfs.fuse.it.Until;
 import org.jpmxcfs.fuse.it.linearizability.HistoryFile;
 import org.jpmxcfs.log.TestSeed;
@@ -28,8 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.Executable;
-import org.opentest4j.TestAbortedException;
 
 /**
  * What a cluster of three survives while programs write on all nodes: nothing that was acknowledged
@@ -47,8 +45,6 @@ class ClusterFaultIT {
     private static final int LOSS_PERCENT = 5;
     private static final int CHANGES_WITH_LOSS = 200;
     private static final long LOAD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
-
-    private static final Duration STEP_WITHIN = Duration.ofMinutes(10);
 
     /** A call ends within 5 s; a machine under test may be slow. */
     private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -74,39 +70,25 @@ class ClusterFaultIT {
 
     /** The steps share one cluster and one load, whose record the last steps check. */
     @TestFactory
-    List<DynamicTest> shouldLoseNothingWhateverHappensToItsNodes() throws Exception {
+    Stream<DynamicTest> shouldLoseNothingWhateverHappensToItsNodes() throws Exception {
         load = new Load(cluster);
         load.awaitProgress(cluster.members());
-        return List.of(
-                step("the leader is killed", this::killLeaders),
-                step("a follower is cut off", this::cutOffFollower),
-                step("only the line between the leader and a follower fails", this::cutOneLine),
-                step("the leader is cut off", this::cutOffLeader),
-                step("two nodes are cut off", this::cutOffTwo),
-                step("the leader is suspended", this::holdLeaderStill),
-                step("packets are lost", this::losePackets),
-                step("the files of a member are deleted", this::deleteFilesOfAMember),
-                step("each acknowledged change is there once", this::verifyLoad),
-                step("the member whose files were deleted restarts", this::restartRestored));
+        return Steps.recovering(
+                this::endFaults,
+                dynamicTest("the leader is killed", this::killLeaders),
+                dynamicTest("a follower is cut off", this::cutOffFollower),
+                dynamicTest(
+                        "only the line between the leader and a follower fails", this::cutOneLine),
+                dynamicTest("the leader is cut off", this::cutOffLeader),
+                dynamicTest("two nodes are cut off", this::cutOffTwo),
+                dynamicTest("the leader is suspended", this::holdLeaderStill),
+                dynamicTest("packets are lost", this::losePackets),
+                dynamicTest("the files of a member are deleted", this::deleteFilesOfAMember),
+                dynamicTest("each acknowledged change is there once", this::verifyLoad),
+                dynamicTest("the member whose files were deleted restarts", this::restartRestored));
     }
 
     /** A step that fails ends its fault, so that the next ones still say something. */
-    private DynamicTest step(String name, Executable body) {
-        return dynamicTest(
-                name,
-                () -> {
-                    try {
-                        assertTimeoutPreemptively(STEP_WITHIN, body);
-                    } catch (TestAbortedException skipped) {
-                        throw skipped;
-                    } catch (Exception | AssertionError failure) {
-                        AssertionError named = new AssertionError(name + ": " + failure, failure);
-                        endFaults(named);
-                        throw named;
-                    }
-                });
-    }
-
     private void endFaults(AssertionError failure) {
         for (Member member : cluster.members()) {
             try {
