@@ -22,6 +22,19 @@ import org.junit.jupiter.api.Test;
 class CommitNoticeTest {
     static final long INCARNATION = 11;
 
+    static final Arbiter AS_ASKED =
+            new Arbiter() {
+                @Override
+                public Mutation decide(Mutation request) {
+                    return request;
+                }
+
+                @Override
+                public long newestRequestId(int nodeId) {
+                    return 0;
+                }
+            };
+
     private static final Mutation CHANGE = new Mutation.Create(Location.of("file"));
 
     private final RaftSettings settings = RaftSettings.defaults();
@@ -189,24 +202,12 @@ class CommitNoticeTest {
                         throw new AssertionError("there is no snapshot");
                     }
                 };
-        Arbiter asAsked =
-                new Arbiter() {
-                    @Override
-                    public Mutation decide(Mutation request) {
-                        return request;
-                    }
-
-                    @Override
-                    public long newestRequestId(int nodeId) {
-                        return 0;
-                    }
-                };
         return new Replica(
                 new Identity(1, INCARNATION, 1),
                 settings,
                 recovery,
                 nothing,
-                asAsked,
+                AS_ASKED,
                 new SplittableRandom(1),
                 0);
     }

@@ -1,0 +1,313 @@
+package org.jpmxcfs.transport.raft.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jpmxcfs.log.Ballot;
+import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.transport.raft.wire.ClientRequest;
+import org.jpmxcfs.transport.raft.wire.Message;
+
+/** Node 1 with a disk in memory. A test plays the other nodes and the clock. */
+final class DrivenReplica
+        implements Source, Step.Storage<RuntimeException>, Step.World<RuntimeException> {
+    static final long SELF_INCARNATION = 11;
+    static final long PEER_INCARNATION = 42;
+
+    /** Its election timeout, which is always the middle of the range. */
+    static final long TIMEOUT_NANOS =
+            (RaftSettings.ELECTION_NANOS_MIN + RaftSettings.ELECTION_NANOS_MAX) / 2;
+
+    static final Mutation CHANGE = new Mutation.Create(Location.of("file"));
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    final Replica replica;
+    final NavigableMap<Long, Entry> journal = new TreeMap<>();
+    final Map<Long, Refusal> refusals = new TreeMap<>(); // by request
+    final List<Long> answered = new ArrayList<>(); // requests
+    Ballot ballot;
+    long now;
+
+    // Of the last call that a test has made.
+    final List<String> effects = new ArrayList<>();
+    private final List<Step.Outgoing> sent = new ArrayList<>();
+
+    private long ticket; // that waits for its sync; 0 for none
+
+    /** With entries of these terms, of which none is known to be committed. */
+    DrivenReplica(List<Member> members, long... terms) {
+        this(RaftSettings.defaults(), Doubt.NONE, members, terms);
+    }
+
+    DrivenReplica(RaftSettings settings, Doubt doubt, List<Member> members, long... terms) {
+        ballot = new Ballot(terms.length == 0 ? 0 : terms[terms.length - 1], 0);
+        ReplicaRecovery recovery =
+                new ReplicaRecovery(ballot, new SnapshotMetadata(0, 0, members), 0, 0, doubt);
+        for (long term : terms) {
+            Entry entry = entry(journal.size() + 1L, term);
+            journal.put(entry.index(), entry);
+            recovery.accept(entry);
+        }
+        RandomGenerator middle =
+                new RandomGenerator() {
+                    @Override
+                    public long nextLong() {
+                        throw new AssertionError("a timeout has a bound");
+                    }
+
+                    @Override
+                    public long nextLong(long bound) {
+                        return bound / 2;
+                    }
+                };
+        replica =
+                new Replica(
+                        new Identity(1, SELF_INCARNATION, 1),
+                        settings,
+                        recovery,
+                        this,
+                        CommitNoticeTest.AS_ASKED,
+                        middle,
+                        0);
+    }
+
+    static Entry entry(long index, long term) {
+        return new Entry(index, term, 2, 0, 0, CHANGE);
+    }
+
+    static Entry changed(long index, long term, List<Member> members) {
+        return new Entry(index, term, 2, 0, 0, new Mutation.MembersChanged(members));
+    }
+
+    static Member voter(int id) {
+        return CommitNoticeTest.member(id);
+    }
+
+    static Member witness(int id) {
+        return new Member(id, "node" + id, "10.0.0." + id, 5410, true, Member.Kind.WITNESS);
+    }
+
+    // --- what happens to it ---------------------------------------------------------------------
+
+    /** Takes an input, and syncs what that appends. */
+    void take(Input input) {
+        takeWithoutSync(input);
+        sync();
+    }
+
+    void takeWithoutSync(Input input) {
+        effects.clear();
+        sent.clear();
+        step(input);
+    }
+
+    void sync() {
+        while (ticket != 0) {
+            long synced = ticket;
+            ticket = 0;
+            step(new Input.Persisted(synced));
+        }
+    }
+
+    void receive(int from, Message message) {
+        take(new Input.Received(from, message));
+    }
+
+    /** Lets time pass, in steps that it does not take for a suspension. */
+    void pass(long nanos) {
+        effects.clear();
+        sent.clear();
+        long end = now + nanos;
+        while (now < end) {
+            now = Math.min(end, now + TICK_NANOS);
+            step(new Input.Tick());
+        }
+    }
+
+    /** Callers on this node ask for changes, and wait for a minute. */
+    void submit(long... requestIds) {
+        long deadline = now + TimeUnit.MINUTES.toNanos(1);
+        take(
+                new Input.Submitted(
+                        LongStream.of(requestIds)
+                                .mapToObj(
+                                        id ->
+                                                new Submission(
+                                                        new ClientRequest(
+                                                                id, 0, Author.UNKNOWN, CHANGE),
+                                                        deadline))
+                                .toList()));
+    }
+
+    /** All others elect it. Nobody has answered the entry that opens its term. */
+    DrivenReplica elected() {
+        while (role() == Role.FOLLOWER) {
+            pass(TICK_NANOS);
+        }
+        long next = term() + 1;
+        for (boolean isPreVote : List.of(true, false)) {
+            for (Member other : replica.members().subList(1, replica.members().size())) {
+                receive(other.id(), new Message.VoteReply(next, isPreVote, true, false));
+            }
+        }
+        assertEquals(Role.LEADER, role());
+        return this;
+    }
+
+    /** These followers say that they have all of its entries. */
+    DrivenReplica acknowledgedBy(int... followers) {
+        long last = lastIndex();
+        IntStream.of(followers).forEach(follower -> acknowledge(follower, last));
+        return this;
+    }
+
+    void acknowledge(int follower, long index) {
+        receive(
+                follower,
+                new Message.AppendReply(term(), true, index, index, 0, PEER_INCARNATION, false, 0));
+    }
+
+    private void step(Input input) {
+        replica.step(input, now).carryOut(this, this);
+    }
+
+    // --- what it has done -----------------------------------------------------------------------
+
+    /** The messages of one kind that the last call has sent to a node. */
+    <T extends Message> List<T> sent(int to, Class<T> kind) {
+        return sent.stream()
+                .filter(outgoing -> outgoing.to() == to)
+                .map(Step.Outgoing::message)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .toList();
+    }
+
+    /** The same, where there must be exactly one. */
+    <T extends Message> T sentOne(int to, Class<T> kind) {
+        List<T> messages = sent(to, kind);
+        assertEquals(1, messages.size(), sent::toString);
+        return messages.get(0);
+    }
+
+    Role role() {
+        return replica.termState().role();
+    }
+
+    long term() {
+        return replica.termState().term();
+    }
+
+    long lastIndex() {
+        return replica.log().lastIndex();
+    }
+
+    long committedIndex() {
+        return replica.log().committedIndex();
+    }
+
+    List<Long> storedTerms() {
+        return journal.values().stream().map(Entry::term).toList();
+    }
+
+    // --- its disk and its node ------------------------------------------------------------------
+
+    @Override
+    public List<Entry> entries(long fromIndex, int bytesMax, int countMax) {
+        return journal.tailMap(fromIndex).values().stream().limit(countMax).toList();
+    }
+
+    @Override
+    public byte[] snapshotBytes(SnapshotMetadata mark, long offset, int count) {
+        return new byte[count];
+    }
+
+    @Override
+    public void saveBallot(Ballot saved) {
+        effects.add("ballot");
+        ballot = saved;
+    }
+
+    @Override
+    public void restartAt(SnapshotMetadata mark) {
+        effects.add("restart");
+        journal.clear();
+    }
+
+    @Override
+    public void truncateFrom(long index) {
+        effects.add("truncate");
+        journal.tailMap(index).clear();
+    }
+
+    @Override
+    public void append(Entry entry) {
+        effects.add("append");
+        journal.put(entry.index(), entry);
+    }
+
+    @Override
+    public void store(Message.SnapshotChunk chunk) {
+        effects.add("chunk");
+    }
+
+    @Override
+    public void dropUpTo(SnapshotMetadata mark) {
+        journal.headMap(mark.index(), true).clear();
+    }
+
+    @Override
+    public void recordTrust() {
+        effects.add("trust");
+    }
+
+    @Override
+    public void persist(long newTicket) {
+        ticket = newTicket;
+    }
+
+    @Override
+    public void send(int to, Message message) {
+        effects.add("send");
+        sent.add(new Step.Outgoing(to, message));
+    }
+
+    @Override
+    public void deliver(Entry entry, long requestId) {
+        effects.add("deliver");
+        if (requestId != 0) {
+            answered.add(requestId);
+        }
+    }
+
+    @Override
+    public void refuse(long requestId, Refusal refusal) {
+        refusals.put(requestId, refusal);
+    }
+
+    @Override
+    public void takeSnapshot() {
+        effects.add("snapshot");
+    }
+
+    @Override
+    public void installSnapshot(SnapshotMetadata mark) {
+        effects.add("install");
+    }
+}

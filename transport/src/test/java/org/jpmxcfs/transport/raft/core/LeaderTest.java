@@ -1,0 +1,235 @@
+package org.jpmxcfs.transport.raft.core;
+
+import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.PEER_INCARNATION;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.witness;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.transport.raft.wire.ClientRequest;
+import org.jpmxcfs.transport.raft.wire.Message;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A leader of term 3 with entries of the terms 1, 1 and 2. Entry 4 has opened its term. */
+class LeaderTest {
+    private DrivenReplica node = new DrivenReplica(members(3), 1, 1, 2).elected();
+
+    @ParameterizedTest(name = "{1} of {0}")
+    @CsvSource({"2, 2", "3, 2", "4, 3", "5, 3"})
+    void shouldCommitWhatMoreThanHalfOfTheVotersHave(int voters, int majority) {
+        List<Member> all = new ArrayList<>(members(voters));
+        all.add(voter(9).withVote(false));
+        node = new DrivenReplica(all, 1, 1, 2).elected().acknowledgedBy(9);
+
+        for (int id = 2; id <= majority; id++) {
+            assertEquals(0, node.committedIndex());
+            node.acknowledgedBy(id);
+        }
+
+        assertEquals(4, node.committedIndex());
+    }
+
+    @Test
+    void shouldCommitEntriesOfEarlierTermsOnlyWithOneOfItsOwn() {
+        node.acknowledge(2, 3);
+        node.acknowledge(3, 3);
+        assertEquals(0, node.committedIndex());
+
+        node.receive(2, new Message.HeartbeatReply(3, 4, PEER_INCARNATION, false));
+        assertEquals(4, node.committedIndex());
+    }
+
+    @Test
+    void shouldCountItsOwnJournalOnlyOnceThatIsSynced() {
+        node.acknowledgedBy(2).takeWithoutSync(new Input.Received(2, forward(3)));
+
+        node.takeWithoutSync(
+                new Input.Received(2, new Message.HeartbeatReply(3, 5, PEER_INCARNATION, false)));
+        assertEquals(4, node.committedIndex());
+
+        node.sync();
+        assertEquals(5, node.committedIndex());
+    }
+
+    @Test
+    void shouldCountNoAnswerOfAnEarlierTermAndStepDownAtALaterOne() {
+        node.receive(2, new Message.HeartbeatReply(2, 4, PEER_INCARNATION, false));
+        assertEquals(0, node.committedIndex());
+
+        node.receive(2, new Message.HeartbeatReply(4, 4, PEER_INCARNATION, false));
+        assertEquals(0, node.committedIndex());
+        node.pass(RaftSettings.HEARTBEAT_NANOS);
+        assertEquals(List.of(), node.effects);
+    }
+
+    @Test
+    void shouldForgetWhatAFollowerHadBeforeItRestarted() {
+        node = new DrivenReplica(members(5), 1, 1, 2).elected().acknowledgedBy(2);
+
+        node.receive(2, new Message.HeartbeatReply(3, 0, PEER_INCARNATION + 1, false));
+        assertEquals(4, node.sentOne(2, Message.Append.class).prevIndex());
+        node.acknowledgedBy(3);
+
+        assertEquals(0, node.committedIndex());
+    }
+
+    @Test
+    void shouldSkipToWhereAFollowerMayAgree() {
+        // when it has another entry 3, of term 1
+        node.receive(2, new Message.AppendReply(3, false, 3, 3, 1, PEER_INCARNATION, false, 0));
+
+        // then
+        Message.Append again = node.sentOne(2, Message.Append.class);
+        assertEquals(2, again.prevIndex());
+        assertEquals(1, again.prevTerm());
+        assertEquals(List.of(node.journal.get(3L)), again.entries());
+    }
+
+    @Test
+    void shouldAskASilentFollowerOnceAndNotSendItsEntriesAgain() {
+        node.acknowledgedBy(2).pass(RaftSettings.RETRY_NANOS - 1);
+        assertEquals(List.of(), node.sent(3, Message.Append.class));
+
+        node.acknowledgedBy(2).pass(3 * RaftSettings.HEARTBEAT_NANOS);
+
+        assertEquals(List.of(), node.sentOne(3, Message.Append.class).entries());
+    }
+
+    @Test
+    void shouldStepDownWhenNoMajorityHasAnsweredForTheLongestTimeout() {
+        node = new DrivenReplica(members(4), 1, 1, 2).elected().acknowledgedBy(2, 3);
+
+        node.pass(RaftSettings.ELECTION_NANOS_MAX - 1);
+        node.acknowledgedBy(2);
+        assertEquals(Role.LEADER, node.role());
+
+        node.pass(1);
+        assertEquals(Role.FOLLOWER, node.role());
+    }
+
+    @Test
+    void shouldHaveQuorumForTwoSecondsAfterAMajorityHasAnswered() {
+        node = new DrivenReplica(members(5), 1, 1, 2).elected();
+        node.pass(100);
+        node.acknowledgedBy(2);
+        long end = node.now + TimeUnit.SECONDS.toNanos(2);
+
+        node.pass(100);
+        node.acknowledgedBy(3).pass(100);
+
+        assertTrue(node.replica.lease().holdsAt(end - 1));
+        assertFalse(node.replica.lease().holdsAt(end));
+    }
+
+    @Test
+    void shouldOrderOnlyRequestsThatAMemberHasSentInThisTerm() {
+        node.receive(2, forward(2));
+        node.receive(9, forward(3));
+        assertEquals(4, node.lastIndex());
+
+        node.receive(2, forward(3));
+        assertEquals(2, node.journal.get(5L).origin());
+    }
+
+    @Test
+    void shouldOrderNothingWhileTooMuchIsUncommitted() {
+        // given
+        int backlogBytesMax = Weight.of(node.journal.get(4L));
+        RaftSettings small = new RaftSettings(1000, 10, 1000, 1000, backlogBytesMax, 10, 10);
+        node = new DrivenReplica(small, Doubt.NONE, members(3), 1, 1, 2).elected();
+
+        // when
+        node.receive(2, forward(3));
+        node.submit(1);
+
+        // then
+        assertEquals(4, node.lastIndex());
+        node.acknowledgedBy(2).pass(1);
+        assertEquals(1, node.journal.get(5L).origin());
+    }
+
+    @Test
+    void shouldDropOnlyEntriesThatAreAppliedAndThatNoLiveFollowerLacks() {
+        node.acknowledgedBy(2).acknowledge(3, 2);
+        node.take(new Input.DropAllowed(9));
+        assertEquals(3, node.journal.firstKey());
+
+        node.pass(RaftSettings.ELECTION_NANOS_MAX - 1);
+        node.acknowledgedBy(2).submit(1);
+        node.pass(1);
+        node.take(new Input.DropAllowed(9));
+        assertEquals(5, node.journal.firstKey());
+        assertEquals(new SnapshotMetadata(4, 3, members(3)), node.replica.log().mark());
+    }
+
+    @Test
+    void shouldHandOverToTheMostCompleteJournalOnceThatIsWhole() {
+        // given
+        node.acknowledgedBy(2, 3).submit(1, 2);
+        node.acknowledge(3, 5);
+
+        // when
+        node.take(new Input.TransferLeadership());
+
+        // then changes wait, and the order comes once
+        assertEquals(List.of(), node.sent(3, Message.CampaignNow.class));
+        node.submit(3);
+        node.receive(2, forward(3));
+        assertEquals(6, node.lastIndex());
+        assertEquals(3, node.acknowledgedBy(3).sentOne(3, Message.CampaignNow.class).term());
+        assertEquals(List.of(), node.acknowledgedBy(3).sent(3, Message.CampaignNow.class));
+    }
+
+    @Test
+    void shouldGoOnWhenItsSuccessorDoesNotTakeOver() {
+        node.acknowledgedBy(2, 3).take(new Input.TransferLeadership());
+        node.submit(1);
+
+        node.pass(RaftSettings.ELECTION_NANOS_MAX - 1);
+        node.acknowledgedBy(3);
+        assertEquals(4, node.lastIndex());
+
+        node.pass(1);
+        node.take(new Input.Tick());
+        assertEquals(5, node.lastIndex());
+    }
+
+    @Test
+    void shouldHandOverToANodeRatherThanToAWitness() {
+        node = new DrivenReplica(List.of(voter(1), witness(2), voter(3))).elected();
+
+        node.acknowledgedBy(2, 3).take(new Input.TransferLeadership());
+
+        assertEquals(1, node.sent(3, Message.CampaignNow.class).size());
+    }
+
+    @Test
+    void shouldHandOverAsAWitnessAndNotTryAgainAtOnce() {
+        node = new DrivenReplica(List.of(witness(1), voter(2), voter(3))).elected();
+        List<Long> orderedAt = new ArrayList<>();
+
+        for (int heartbeat = 0; heartbeat < 60; heartbeat++) {
+            node.acknowledgedBy(2).pass(RaftSettings.HEARTBEAT_NANOS);
+            node.sent(2, Message.CampaignNow.class).forEach(order -> orderedAt.add(node.now));
+        }
+
+        assertEquals(2, orderedAt.size());
+        assertEquals(10 * RaftSettings.ELECTION_NANOS_MAX, orderedAt.get(1) - orderedAt.get(0));
+    }
+
+    private static Message forward(long term) {
+        return new Message.Forward(
+                term, List.of(new ClientRequest(7, 0, Author.UNKNOWN, DrivenReplica.CHANGE)));
+    }
+}
