@@ -53,9 +53,12 @@ class HotFilesTest {
     @CsvSource({
         "a first change,                           0 a ?,                                   NONE",
         "a second one of the same copy,            0 a ? 0.5 a ?,                           NONE",
+        "one that pauses for almost a second,      0 a ? 0.99 a ?,                          NONE",
+        "a change after a second,                  0 a ? 1 a ?,                             WINDOW",
         "a copy that takes seconds,                0 a ? 0.7 a ? 1.4 a ? 2.1 a ?,           NONE",
         "a rewrite that takes seconds,             0 a ? 5 a ? 5.7 a ? 6.4 a ?,             WINDOW",
         "a file rewritten within a minute,         0 a ? 5 a ?,                             WINDOW",
+        "one that was quiet for almost a minute,   0 a ? 59.9 a ?,                          WINDOW",
         "one that was quiet for a minute,          0 a ? 60 a ?,                            NONE",
         "one that never pauses for a minute,       0 a ? 50 a ? 100 a ? 150 a ?,            WINDOW",
         "another file,                             0 a ? 5 b ?,                             NONE",

@@ -47,6 +47,9 @@ class TreeStateTest {
     private static final Location LOCK = Location.of("priv/lock/a");
     private static final Mutation UNLOCK_REQUEST = new Mutation.SetMtime(LOCK, 0);
 
+    /** The documented time, deliberately not the program's constant. */
+    private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(120);
+
     @TempDir Path directory;
     private final AtomicLong nanos = new AtomicLong();
     private final InMemoryJournal journal = new InMemoryJournal(1);
@@ -77,7 +80,7 @@ class TreeStateTest {
     @Test
     void shouldMakeAnUnlockOfARequestForALockThatHasExpired() {
         // given
-        nanos.set(LockTable.LIFETIME_NANOS + 1);
+        nanos.set(LIFETIME_NANOS + 1);
 
         // when
         Mutation decided = state.decide(UNLOCK_REQUEST);
@@ -121,7 +124,7 @@ class TreeStateTest {
     @Test
     void shouldMakeAnUnlockOfARequestThatNamesTheInode() {
         // given
-        nanos.set(LockTable.LIFETIME_NANOS + 1);
+        nanos.set(LIFETIME_NANOS + 1);
         long lock = materializer.tree().find(LOCK).inode();
 
         // when
@@ -134,7 +137,7 @@ class TreeStateTest {
     @Test
     void shouldOrderARequestForAFreshLockAsItIsAndRefuseItEverywhere() {
         // given
-        nanos.set(LockTable.LIFETIME_NANOS);
+        nanos.set(LIFETIME_NANOS);
 
         // when
         Mutation decided = state.decide(UNLOCK_REQUEST);
@@ -153,20 +156,20 @@ class TreeStateTest {
         // when, then
         assertEquals(renewal, state.decide(renewal));
         assertEquals(Outcome.refused(Refusal.FORBIDDEN), apply(2, renewal));
-        nanos.set(LockTable.LIFETIME_NANOS);
+        nanos.set(LIFETIME_NANOS);
         assertTrue(apply(1, renewal).isDone());
 
         // and it holds for another 120 s
-        nanos.set(2 * LockTable.LIFETIME_NANOS);
+        nanos.set(2 * LIFETIME_NANOS);
         assertEquals(UNLOCK_REQUEST, state.decide(UNLOCK_REQUEST));
-        nanos.set(2 * LockTable.LIFETIME_NANOS + 1);
+        nanos.set(2 * LIFETIME_NANOS + 1);
         assertInstanceOf(Mutation.Unlock.class, state.decide(UNLOCK_REQUEST));
     }
 
     @Test
     void shouldKeepALockWhoseRenewalANewLeaderHadNotAppliedYet() {
         // given
-        nanos.set(LockTable.LIFETIME_NANOS + 1);
+        nanos.set(LIFETIME_NANOS + 1);
         Mutation unlock = assertInstanceOf(Mutation.Unlock.class, state.decide(UNLOCK_REQUEST));
 
         // when
@@ -180,7 +183,7 @@ class TreeStateTest {
     @Test
     void shouldLetALockExpireAlthoughALeaderWasElectedJustBefore() throws Exception {
         // given
-        nanos.set(LockTable.LIFETIME_NANOS);
+        nanos.set(LIFETIME_NANOS);
         ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
         try (ClusterSequencer leader = electOnlyVoter(loop)) {
             assertEquals(Refusal.FORBIDDEN, leader.submit(UNLOCK_REQUEST).refusal());
@@ -235,7 +238,7 @@ class TreeStateTest {
     @Test
     void shouldLeaveEveryOtherRequestAsItIs() {
         // given
-        nanos.set(LockTable.LIFETIME_NANOS + 1);
+        nanos.set(LIFETIME_NANOS + 1);
 
         // when, then
         for (Mutation request :
