@@ -3,18 +3,22 @@ package org.jpmxcfs.fuse.history.undo;
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.RestorationPlan;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an undo and a restoration know about guests. */
 class GuestUndoTest {
@@ -198,6 +202,74 @@ class GuestUndoTest {
         bench.undo(creation);
 
         assertFalse(bench.tree().containsKey(ON_A));
+    }
+
+    @Test
+    void shouldTakeBackAFileThatBecameAGuestAndAGuestWithAnotherId() throws IOException {
+        String other = ON_A.replace("103", "104");
+        bench.save("saved", "cores: 2\n");
+
+        long became = bench.task("anna@pve", "mv", files -> files.move("saved", ON_A));
+        bench.undo(bench.task("anna@pve", "mv", files -> files.move(ON_A, other)));
+        assertEquals(Map.of(ON_A, "cores: 2\n"), bench.tree());
+
+        bench.undo(became);
+        assertEquals(Map.of("saved", "cores: 2\n"), bench.tree());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"qmrollback 103, s1", "edit, s0"})
+    void shouldKeepASettingThatARollbackHasChosen(String task, String parent) throws IOException {
+        String form =
+                "cores: %d\nmemory: %d\nparent: %s\n\n[s0]\nsnaptime: 1\n\n[s1]\nsnaptime: 2\n";
+        bench.save(ON_A, form.formatted(2, 512, "s1"));
+        long edit = bench.save(ON_A, form.formatted(4, 512, "s1"));
+        bench.task(
+                "ben@pve",
+                task,
+                files -> files.replace(ON_A, Names.toBytes(form.formatted(4, 64, parent))));
+
+        assertContains("cores of vm 103 was set again, by ben@pve", bench.refusal(edit));
+    }
+
+    @Test
+    void shouldKeepAValueThatWasChosenAgainOnAnotherNodeAndIsPending() throws IOException {
+        bench.save(ON_A, "cores: 2\n");
+        long edit = bench.save(ON_A, "cores: 4\n");
+        bench.save(ON_A, "cores: 8\n");
+        migrate();
+        long again = bench.save(ON_B, "cores: 8\n\n[PENDING]\ncores: 4\n");
+
+        assertContains("was set again, by anna@pve in change " + again, bench.refusal(edit));
+    }
+
+    @Test
+    void shouldUndoTheWholeLifeOfAGuestAtOnce() throws IOException {
+        bench.save(ON_A, "cores: 2\n");
+        bench.save(ON_A, "cores: 4\n");
+        bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
+        ChangeFilter ofAnna =
+                new ChangeFilter(
+                        Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(ofAnna));
+
+        assertEquals(3, plan.changes().size(), plan::toString);
+        assertTrue(plan.isEmpty());
+    }
+
+    @Test
+    void shouldShowAGuestByItsNameAndNotAlarmByAnUnusedDisk() throws IOException {
+        long creation = bench.save(ON_A, "name: db\nscsi1: " + DISK + "\n");
+        assertEquals(List.of("vm 103 db (on a): is removed"), bench.preview(creation));
+
+        long detached = bench.save(ON_A, "name: db\nunused0: " + DISK + "\n");
+        List<String> shown = bench.preview(detached);
+        assertEquals(1, shown.size(), shown::toString);
+        assertContains("scsi1", shown.get(0));
+
+        long destruction = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
+        assertEquals(List.of("vm 103 db (on a): comes back"), bench.preview(destruction));
     }
 
     private long migrate() throws IOException {

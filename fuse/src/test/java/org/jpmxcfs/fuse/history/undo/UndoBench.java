@@ -126,6 +126,13 @@ final class UndoBench implements AutoCloseable {
         return message;
     }
 
+    /** What the undo of a change would do, a line for each object. */
+    List<String> preview(long number) throws IOException {
+        return PlanPreview.of(plan(undo -> undo.of(number)).files()).stream()
+                .map(item -> item.object() + ": " + item.what())
+                .toList();
+    }
+
     RestorationPlan restoration(String path, long index, boolean isExact) throws IOException {
         try (OpenPast past = OpenPast.of(node.data())) {
             RestorationTarget target = RestorationTarget.of(files());

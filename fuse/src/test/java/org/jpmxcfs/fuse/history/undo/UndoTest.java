@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -219,6 +221,140 @@ class UndoTest {
         assertEquals(
                 List.of(overtaken),
                 again.skipped().stream().map(one -> one.change().number()).toList());
+    }
+
+    @Test
+    void shouldMoveAFileBackWithItsLaterEdits() throws IOException {
+        long move = bench.task("anna@pve", "mv", files -> files.move(FILE, "other"));
+        bench.save("other", "later\n");
+
+        bench.undo(move);
+
+        assertEquals(Map.of(FILE, "later\n"), bench.tree());
+        assertTrue(bench.plan(undo -> undo.of(move)).isEmpty());
+    }
+
+    @Test
+    void shouldNotMoveAFileBackOverANewOneNorWhenItIsGone() throws IOException {
+        long move = bench.task("anna@pve", "mv", files -> files.move(FILE, "other"));
+        bench.save(FILE, "new\n");
+        assertContains(FILE + " exists again; 'jpmxcfs restore " + FILE, bench.refusal(move));
+
+        bench.task("anna@pve", "rm", files -> files.delete(FILE));
+        long deletion = bench.task("ben@pve", "rm", files -> files.delete("other"));
+        assertContains(
+                "other no longer exists, by ben@pve in change " + deletion, bench.refusal(move));
+    }
+
+    @Test
+    void shouldTakeBackAnEditUnderThePresentNameOfTheFile() throws IOException {
+        long bad = bench.save(FILE, "bad\n");
+        bench.task("anna@pve", "mv", files -> files.move(FILE, "other"));
+
+        bench.carryOut(bench.plan(undo -> undo.of(bad, new Subject.OfPath("other"))));
+
+        assertEquals(Map.of("other", LINES), bench.tree());
+    }
+
+    @Test
+    void shouldTakeBackADirectoryThatWasMadeOrRemoved() throws IOException {
+        long made = bench.task("anna@pve", "mkdir", files -> files.makeDirectory("new"));
+        assertEquals(List.of("directory new: is removed"), bench.preview(made));
+
+        long removed = bench.task("ben@pve", "rmdir", files -> files.delete("new"));
+        assertEquals(List.of(), bench.preview(made));
+        assertEquals(List.of("directory new: comes back"), bench.preview(removed));
+    }
+
+    @Test
+    void shouldNeverWriteWhatStandsForARemovedContent() throws IOException {
+        long toRemoved = bench.save(FILE, Names.ofBytes(RemovedContent.ofSize(100)));
+        long fromRemoved = bench.save(FILE, LINES);
+
+        for (long number : List.of(toRemoved, fromRemoved)) {
+            assertContains("was removed from the history", bench.refusal(number));
+        }
+    }
+
+    @Test
+    void shouldTakeBackAnOptionOfTheClusterButNoNewMember() throws IOException {
+        String path = "corosync.conf";
+        String conf = "totem {\n  token: %d\n  cluster_name: c\n}\nnodelist {\n%s}\n";
+        String node =
+                "  node {\n    name: n%d\n    nodeid: %1$d\n    ring0_addr: 10.0.0.%1$d\n  }\n";
+        bench.save(path, conf.formatted(1000, node.formatted(1)));
+        long option = bench.save(path, conf.formatted(9000, node.formatted(1)));
+        long joined = bench.save(path, conf.formatted(9000, node.formatted(1) + node.formatted(2)));
+
+        assertContains("it changed the members of the cluster", bench.refusal(joined));
+        assertEquals(List.of("file corosync.conf: changes"), bench.preview(option));
+    }
+
+    @Test
+    void shouldKeepAnItemThatSomebodyHasChosenAgain() throws IOException {
+        String form = "dir: data\n\tcontent %s\n";
+        bench.save(STORAGES, form.formatted("backup,iso"));
+        long removed = bench.save(STORAGES, form.formatted("iso"));
+        long added = bench.save(STORAGES, form.formatted("images,iso"));
+        assertEquals(1, bench.preview(removed).size(), "another item is no decision on this one");
+
+        bench.save(STORAGES, form.formatted("backup,iso"));
+        bench.save(STORAGES, form.formatted("images,iso"));
+
+        assertContains("content of storage data was set again", bench.refusal(removed));
+        assertContains("content of storage data was set again", bench.refusal(added));
+    }
+
+    @Test
+    void shouldBlameTheChangeOfTheSameObjectOrSetting() throws IOException {
+        String form = "dir: a\n\tpath %s\n\tshared %d\n\ndir: b\n\tpath %s\n";
+        long created = bench.save(STORAGES, form.formatted("/1", 0, "/1"));
+        long edit = bench.save(STORAGES, form.formatted("/2", 0, "/1"));
+        long sameSetting = bench.save(STORAGES, form.formatted("/3", 0, "/1"));
+        long sameObject = bench.save(STORAGES, form.formatted("/3", 1, "/1"));
+        bench.save(STORAGES, form.formatted("/3", 1, "/2"));
+
+        assertContains(
+                "in change " + sameSetting + "; undo that one first, or '", bench.refusal(edit));
+        assertTrue(
+                bench.refusal(created)
+                        .endsWith("in change " + sameObject + "; undo that one first"));
+    }
+
+    @Test
+    void shouldFindEachChangeOfAnUndoOfSeveralUndone() throws IOException {
+        String agent = "ci@pve!agent";
+        bench.save(OPTIONS, "keyboard: de\n");
+        long earlier = bench.save(OPTIONS, "keyboard: es\n");
+        long first = bench.save(agent, OPTIONS, "keyboard: fr\n");
+        long last = bench.save(agent, OPTIONS, "keyboard: it\n");
+        ChangeFilter filter =
+                new ChangeFilter(
+                        Optional.empty(), Optional.empty(), Optional.of(agent), path -> true);
+
+        UndoReport report = bench.carryOut(bench.plan(undo -> undo.ofAll(filter)));
+
+        assertEquals(
+                List.of(last + " " + agent, first + " " + agent),
+                report.changes().stream().map(one -> one.number() + " " + one.user()).toList());
+        assertEquals(List.of(), bench.preview(last));
+        assertEquals(List.of(), bench.plan(undo -> undo.ofAll(filter)).changes());
+        assertEquals(List.of("datacenter: keyboard es -> de"), bench.preview(earlier));
+    }
+
+    @Test
+    void shouldShowObjectsAndWhereTheyDoNotSayAllLines() throws IOException {
+        bench.save(STORAGES, "dir: old\n");
+        long bad = bench.save(STORAGES, "# x\ndir: new\n");
+
+        assertEquals(
+                Set.of(
+                        "storage old: comes back",
+                        "storage new: is removed",
+                        "file storage.cfg: changes"),
+                Set.copyOf(bench.preview(bad)));
+        List<PlanPreview.Item> items = PlanPreview.of(bench.plan(undo -> undo.of(bad)).files());
+        assertTrue(items.get(2).difference().contains("-# x"), items::toString);
     }
 
     @Test
