@@ -15,6 +15,7 @@
   <properties>
     <!-- With Java's second compiler: for benchmarks, and for long simulations, which take half the processor time with it. -->
     <test.jvm.computing>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} -XX:+UseSerialGC</test.jvm.computing>
+    <jazzer.version>0.30.0</jazzer.version>
   </properties>
 
   <dependencies>
@@ -152,6 +153,26 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
+            </configuration>
+          </execution>
+          <!-- Only bench/run fuzz calls this. No code depends on Jazzer. -->
+          <execution>
+            <id>jazzer</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/jazzer</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.code-intelligence</groupId>
+                  <artifactId>jazzer</artifactId>
+                  <version>${jazzer.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.code-intelligence</groupId>
+                  <artifactId>jazzer-api</artifactId>
+                  <version>${jazzer.version}</version>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>

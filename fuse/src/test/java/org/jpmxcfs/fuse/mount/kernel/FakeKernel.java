@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -262,8 +263,19 @@ final class FakeKernel implements AutoCloseable {
             message.put(name.getBytes(StandardCharsets.UTF_8)).put((byte) 0);
         }
         message.putInt(0, message.position());
-        SOCKETS.send(socket, message.array(), message.position(), 0);
+        send(Arrays.copyOf(message.array(), message.position()));
+    }
+
+    private void send(byte[] message) {
+        SOCKETS.send(socket, message, message.length, 0);
         receiver.answer(receiver.receive());
+    }
+
+    /** Sends any bytes as a request. Returns the beginning of the answer, if there is one. */
+    Optional<ByteBuffer> exchange(byte[] message) {
+        send(message);
+        tree.awaitTold();
+        return Optional.ofNullable(receive());
     }
 
     /** Returns the next answer after recording the notices before it; null if there is none yet. */
@@ -290,6 +302,7 @@ final class FakeKernel implements AutoCloseable {
     public void close() {
         invalidated();
         notifier.stop(); // so that no thread uses the device any more
+        receiver.close();
         device.close();
         SOCKETS.close(socket);
     }
