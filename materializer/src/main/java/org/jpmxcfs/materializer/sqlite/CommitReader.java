@@ -2,18 +2,22 @@ package org.jpmxcfs.materializer.sqlite;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Transfer;
@@ -22,12 +26,17 @@ import org.jpmxcfs.log.model.Transfer;
  * Reads the transactions of a database that pmxcfs is writing, one by one, from its write-ahead
  * log. It takes no lock and opens nothing for writing, so pmxcfs does not notice it. SQLite's page
  * "Database File Format" describes the log and the pages. One thread.
+ *
+ * <p>Pages are not trusted: those in the database have no checksum, and a checkpoint may be writing
+ * them. What cannot be read is missing from its transaction.
  */
 public final class CommitReader implements AutoCloseable {
     private static final int HEADER_BYTES = 32;
     private static final int FRAME_HEADER_BYTES = 24;
     private static final int MAGIC = 0x377f0682; // its last bit says how checksums read the bytes
     private static final int PAGE_SIZE_OFFSET = 8;
+    private static final int PAGE_BYTES_MIN = 512;
+    private static final int PAGE_BYTES_MAX = 64 << 10;
     private static final int SALT_OFFSET = 16;
     private static final int SUM_OFFSET = 24;
     private static final int FRAME_SIZE_OFFSET = 4; // of the database; 0 within a transaction
@@ -64,8 +73,9 @@ public final class CommitReader implements AutoCloseable {
     private record Named(FileIdentity database, FileIdentity log, long emptySince) {}
 
     /** What a page of the table holds: rows, or pages with rows. */
-    private record TablePage(List<Integer> children, Map<Long, Integer> cells) {
-        private static final TablePage NONE = new TablePage(List.of(), Map.of());
+    private record TablePage(List<Integer> children, Map<Long, Integer> cells, boolean isDamaged) {
+        private static final TablePage NONE = new TablePage(List.of(), Map.of(), false);
+        private static final TablePage DAMAGED = new TablePage(List.of(), Map.of(), true);
     }
 
     /** Begins with the oldest transaction in the log of this database. */
@@ -76,7 +86,7 @@ public final class CommitReader implements AutoCloseable {
 
     /**
      * A transaction. It has the rows of all pages that were written, so it also has rows that did
-     * not change.
+     * not change. It has none if one of these pages is damaged.
      */
     public static final class Commit {
         private final Map<Integer, ByteBuffer> pages;
@@ -97,19 +107,19 @@ public final class CommitReader implements AutoCloseable {
             return removed;
         }
 
+        /** The version of a row; -1 if it is damaged. */
         public long version(long inode) {
-            ByteBuffer start = new Cell(cells.get(inode)).start();
-            int[] types = types(start);
-            integer(start, types[0]);
-            integer(start, types[1]);
-            return integer(start, types[2]);
+            return parsed(() -> versionIn(new Cell(cells.get(inode)).start())).orElse(-1L);
         }
 
-        /** A row; null if a part of it cannot be found. */
+        /** A row; null if it is damaged, or a part of it cannot be found. */
         public Transfer.Row row(long inode) {
             ByteBuffer cell = cells.get(inode);
-            ByteBuffer record = cell == null ? null : new Cell(cell).record(pages);
-            return record == null ? null : decode(inode, record);
+            return cell == null
+                    ? null
+                    : parsed(() -> new Cell(cell).record(pages))
+                            .flatMap(record -> parsed(() -> decode(inode, record)))
+                            .orElse(null);
         }
     }
 
@@ -176,7 +186,11 @@ public final class CommitReader implements AutoCloseable {
         salt = header.getLong(SALT_OFFSET);
         sum = add(new int[2], header, 0, SUM_OFFSET);
         offset = HEADER_BYTES;
-        hasHeader = isSum(sum, header, SUM_OFFSET); // otherwise it is being written
+        boolean isPageSize =
+                Integer.bitCount(pageBytes) == 1
+                        && pageBytes >= PAGE_BYTES_MIN
+                        && pageBytes <= PAGE_BYTES_MAX;
+        hasHeader = isPageSize && isSum(sum, header, SUM_OFFSET); // otherwise it is being written
         return hasHeader;
     }
 
@@ -235,6 +249,9 @@ public final class CommitReader implements AutoCloseable {
         }
         for (Map.Entry<Integer, ByteBuffer> page : pages.entrySet()) {
             if (used.contains(page.getKey())) {
+                if (known.get(page.getKey()).isDamaged) {
+                    return new Commit(Map.of());
+                }
                 known.get(page.getKey())
                         .cells
                         .forEach(
@@ -262,9 +279,14 @@ public final class CommitReader implements AutoCloseable {
 
     /** This page of the table, and all below it. */
     private Set<Integer> pagesFrom(int number) throws IOException {
-        Set<Integer> pages = new HashSet<>(Set.of(number));
-        for (int child : tablePage(number).children) {
-            pages.addAll(pagesFrom(child));
+        Set<Integer> pages = new HashSet<>();
+        Deque<Integer> left = new ArrayDeque<>(List.of(number));
+        while (!left.isEmpty()) {
+            int next = left.pop();
+            // Pages of different transactions can form a cycle.
+            if (mayBeOfTable(next) && pages.add(next)) {
+                left.addAll(tablePage(next).children);
+            }
         }
         return pages;
     }
@@ -281,12 +303,27 @@ public final class CommitReader implements AutoCloseable {
         return last;
     }
 
+    /** Empty if a position, size or value in the bytes is impossible. */
+    private static <T> Optional<T> parsed(Supplier<T> parser) {
+        try {
+            return Optional.ofNullable(parser.get());
+        } catch (BufferUnderflowException
+                | IndexOutOfBoundsException
+                | IllegalArgumentException damaged) {
+            return Optional.empty();
+        }
+    }
+
     private static TablePage tablePage(ByteBuffer page) {
+        return parsed(() -> decodePage(page)).orElse(TablePage.DAMAGED);
+    }
+
+    private static TablePage decodePage(ByteBuffer page) {
         byte type = page.get(0);
         if (type != LEAF && type != INTERIOR) {
             return TablePage.NONE;
         }
-        int count = page.getShort(3);
+        int count = page.getShort(3) & 0xffff;
         int pointers = type == LEAF ? 8 : 12;
         List<Integer> children = new ArrayList<>();
         Map<Long, Integer> cells = new HashMap<>();
@@ -301,7 +338,7 @@ public final class CommitReader implements AutoCloseable {
         if (type == INTERIOR) {
             children.add(page.getInt(8));
         }
-        return new TablePage(children, cells);
+        return new TablePage(children, cells, false);
     }
 
     /** A row as it is stored: a part on its page, and the rest on pages of its own. */
@@ -330,6 +367,9 @@ public final class CommitReader implements AutoCloseable {
 
         ByteBuffer record(Map<Integer, ByteBuffer> pages) {
             int usable = page.capacity();
+            if (size > (long) usable * pages.size()) {
+                return null;
+            }
             ByteBuffer record = ByteBuffer.allocate(size).put(start());
             int here = record.position();
             int next = here < size ? page.getInt(page.position() + here) : 0;
@@ -360,6 +400,13 @@ public final class CommitReader implements AutoCloseable {
                 inode, parent, version, writer, mtime, isDirectory, inode == 0 ? "" : name, data);
     }
 
+    private static long versionIn(ByteBuffer record) {
+        int[] types = types(record);
+        integer(record, types[0]);
+        integer(record, types[1]);
+        return integer(record, types[2]);
+    }
+
     /** The types of its values, which follow. */
     private static int[] types(ByteBuffer record) {
         int[] types = new int[8];
@@ -381,7 +428,11 @@ public final class CommitReader implements AutoCloseable {
     }
 
     private static byte[] bytes(ByteBuffer record, int type) {
-        byte[] bytes = new byte[type < 12 ? 0 : (type - 12) / 2];
+        int size = type < 12 ? 0 : (type - 12) / 2;
+        if (size > record.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[size];
         record.get(bytes);
         return bytes;
     }

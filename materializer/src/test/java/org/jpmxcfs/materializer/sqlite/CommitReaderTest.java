@@ -2,22 +2,28 @@ package org.jpmxcfs.materializer.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.sqlite.CommitReader.Commit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitReaderTest {
+    private static final byte INTERIOR = 5;
+    private static final byte LEAF = 13;
     private static final int CHANGES = 5_000;
     private static final int BEHIND_MAX = 50; // the log holds a few hundred
 
@@ -50,6 +56,65 @@ class CommitReaderTest {
                 }
             }
         }
+    }
+
+    @Test
+    void shouldGiveNoRowThatATreeCannotHold() throws Exception {
+        Path file = directory.resolve("config.db");
+        try (PeerDatabase peer = new PeerDatabase(file, 1);
+                CommitReader reader = new CommitReader(file)) {
+            long inode = peer.create(0, "n".repeat(Limits.NAME_BYTES_MAX + 1));
+
+            Commit last = null;
+            for (Commit next = reader.next(); next != null; next = reader.next()) {
+                last = next;
+            }
+
+            assertEquals(inode, last.version(inode));
+            assertNull(last.row(inode));
+        }
+    }
+
+    @Test
+    void shouldReadATableWhoseRootIsItsOwnChild() throws Exception {
+        WalTarget target = new WalTarget(directory);
+        ByteBuffer files = ByteBuffer.wrap(target.seeds().get(1));
+        int root = 1 + WalTarget.PAGE_BYTES;
+        assertEquals(INTERIOR, files.get(root));
+
+        files.putInt(root + 8, 2); // the last child
+
+        assertTrue(target.accepts(files.array()), "the first child has the root's row");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-8, 0, 7, 1 << 30})
+    void shouldReadNothingOfALogWithAnImpossiblePageSize(int size) throws Exception {
+        WalTarget target = new WalTarget(directory);
+        ByteBuffer files = ByteBuffer.wrap(target.seeds().get(0));
+
+        files.putInt(1 + files.get(0) * WalTarget.PAGE_BYTES + 8, size);
+
+        assertFalse(target.accepts(files.array()));
+    }
+
+    @Test
+    void shouldGiveARowOrNoneWhicheverByteOfItsPageIsDamaged() throws Exception {
+        WalTarget target = new WalTarget(directory);
+        byte[] whole = target.seeds().get(0);
+        int leaf = whole.length - WalTarget.PAGE_BYTES;
+        while (whole[leaf] != LEAF) {
+            leaf -= WalTarget.FRAME_HEADER_BYTES + WalTarget.PAGE_BYTES;
+        }
+        int withoutRoot = 0;
+
+        for (int at = leaf; at < leaf + WalTarget.PAGE_BYTES; at++) {
+            byte[] damaged = whole.clone();
+            damaged[at] = (byte) 0xff;
+            withoutRoot += target.accepts(damaged) ? 0 : 1;
+        }
+
+        assertTrue(withoutRoot > 0 && withoutRoot < WalTarget.PAGE_BYTES, withoutRoot + " without");
     }
 
     private static void check(PeerDatabase.Change expected, Commit commit, String change) {
