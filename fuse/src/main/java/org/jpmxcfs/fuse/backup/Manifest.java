@@ -1,18 +1,20 @@
 package org.jpmxcfs.fuse.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -67,6 +69,7 @@ public record Manifest(
             JsonMapper.builder()
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
                     .defaultPropertyInclusion(
                             JsonInclude.Value.construct(
                                     JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
@@ -163,22 +166,29 @@ public record Manifest(
                     "%s: it is an archive of a newer version (format %d, written by jpmxcfs %s): use that version"
                             .formatted(origin, format, json.path("program").asText("unknown")));
         }
-        Manifest manifest = JSON.treeToValue(json, Manifest.class);
-        if (format < 1 || !manifest.isValid()) {
-            throw new IOException("its " + NAME + " is damaged");
+        String damaged = "its " + NAME + " is damaged";
+        try {
+            Manifest manifest = JSON.treeToValue(json, Manifest.class);
+            if (format < 1 || !manifest.isValid()) {
+                throw new IOException(damaged);
+            }
+            return manifest;
+        } catch (JsonProcessingException e) {
+            throw new IOException(damaged, e);
+        } catch (InvalidPathException e) {
+            throw new IOException("a name in it is no path here: " + e.getReason(), e);
         }
-        return manifest;
     }
 
     private boolean isValid() {
         Set<String> names = new HashSet<>();
         return node != null
+                && host != null
                 && kind != null
                 && tree != null
                 && otherNodes != null
                 && packages != null
                 && files != null
-                && directories.stream().noneMatch(Objects::isNull)
                 && (kind == Kind.SINGLE || cluster != null)
                 && files.stream().allMatch(file -> file.isValid() && names.add(file.name()))
                 && names.contains(DATABASE);

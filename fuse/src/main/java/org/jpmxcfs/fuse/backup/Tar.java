@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Regular files in the tar format, each with its whole name in a record of pax (POSIX.1-2001). */
 final class Tar {
@@ -24,6 +25,7 @@ final class Tar {
     private static final byte FILE = '0';
     private static final byte ATTRIBUTES = 'x';
     private static final long BYTES_MAX = (1L << 33) - 1; // 11 octal digits
+    private static final Pattern OCTAL = Pattern.compile("[0-7]+");
 
     private Tar() {}
 
@@ -131,7 +133,11 @@ final class Tar {
             if (name.isEmpty()) {
                 return Optional.empty();
             }
-            long bytes = Long.parseLong(text(header, SIZE, TIME).strip(), 8);
+            String size = text(header, SIZE, TIME).strip();
+            if (!OCTAL.matcher(size).matches()) {
+                throw new IOException("the header of a file is damaged");
+            }
+            long bytes = Long.parseLong(size, 8);
             if (header[TYPE] == ATTRIBUTES && mayHaveAttributes) {
                 source.skipNBytes(bytes + paddingBytes(bytes));
                 return next(false);

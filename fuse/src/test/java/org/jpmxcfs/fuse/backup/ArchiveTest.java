@@ -25,12 +25,14 @@ import org.jpmxcfs.fuse.backup.Manifest.StoredDirectory;
 import org.jpmxcfs.fuse.backup.Manifest.StoredFile;
 import org.jpmxcfs.fuse.backup.Manifest.TreeFacts;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.CmsReader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchiveTest {
@@ -264,6 +266,21 @@ class ArchiveTest {
         assertEquals(
                 List.of("pve-manager 9.1.2", "libpve-common-perl 9.0.1"), NodeFiles.packages(dir));
         assertEquals(List.of(), NodeFiles.packages(dir.resolve("none")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "\"files\" : [ | \"files\" : [ null,",
+                "\"packages\" : [ | \"packages\" : [ null",
+                "\"host\" | \"other\"",
+                "\"config.db\" | \"root/\\u0000\""
+            })
+    void shouldRefuseAManifestThatLacksAValue(String whole, String damaged) {
+        byte[] json = Names.toBytes(Names.ofBytes(manifest(1).toBytes()).replace(whole, damaged));
+
+        assertThrows(IOException.class, () -> Manifest.read("archive", json));
     }
 
     private Manifest manifest(int format) {

@@ -1,14 +1,20 @@
 package org.jpmxcfs.fuse.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TarTest {
     @Test
@@ -34,5 +40,17 @@ class TarTest {
         assertEquals(
                 "etc/passwd",
                 new Tar.Reader(Files.newInputStream(archive)).next().orElseThrow().name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-1", "9"})
+    void shouldRefuseASizeThatIsNotOctal(String size) {
+        ByteBuffer header = ByteBuffer.allocate(512).put(0, (byte) 'a').put(156, (byte) '0');
+        header.put(124, Names.toBytes(size));
+        Tar.Reader reader = new Tar.Reader(new ByteArrayInputStream(header.array()));
+
+        IOException refused = assertThrows(IOException.class, reader::next);
+
+        assertEquals("the header of a file is damaged", refused.getMessage());
     }
 }
