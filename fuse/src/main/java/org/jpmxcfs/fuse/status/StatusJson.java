@@ -2,6 +2,8 @@ package org.jpmxcfs.fuse.status;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -15,13 +17,15 @@ import java.util.Optional;
 
 /**
  * Records as JSON: a status, and the reports that nodes exchange. Each component is a field of the
- * same name. Unknown values are left out, and unknown fields are ignored.
+ * same name. Unknown values are left out, and unknown fields are ignored. A list or map with a null
+ * in it is refused.
  */
 public final class StatusJson {
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
                     .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+                    .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
                     .defaultPropertyInclusion(
                             JsonInclude.Value.construct(
                                     JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
