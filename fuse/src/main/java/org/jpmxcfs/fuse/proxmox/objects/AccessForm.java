@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.log.model.Names;
@@ -218,10 +219,9 @@ final class AccessForm implements FileForm {
     }
 
     private static int placeOf(List<String> lines, ObjectKey key) {
-        int place = 0;
-        while (!Line.of(lines.get(place)).map(Line::key).equals(Optional.of(key))) {
-            place++;
-        }
-        return place;
+        return IntStream.range(0, lines.size())
+                .filter(i -> Line.of(lines.get(i)).map(Line::key).equals(Optional.of(key)))
+                .findFirst()
+                .orElseThrow(() -> FileForm.cannotHold(key));
     }
 }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,8 @@ abstract class BlockForm implements FileForm {
         Found found = new Found();
         ObjectKey key = headless().orElse(null);
         Map<String, String> settings = key == null ? null : found.define(key);
+        // An IP set may have tens of thousands of lines, which are joined once.
+        Map<ObjectKey, Map<String, List<String>>> continued = new HashMap<>();
         for (String line : lines) {
             if (line.isBlank()) {
                 continue;
@@ -57,11 +60,22 @@ abstract class BlockForm implements FileForm {
             if (setting == null || isInHeader(key, setting.name())) {
                 found.otherLines.add(line);
             } else if (isContinued(key, setting.name())) {
-                settings.merge(setting.name(), setting.value(), (old, more) -> old + "\n" + more);
+                settings.putIfAbsent(setting.name(), ""); // for its place in the order
+                continued
+                        .computeIfAbsent(key, absent -> new HashMap<>())
+                        .computeIfAbsent(setting.name(), absent -> new ArrayList<>())
+                        .add(setting.value());
             } else {
                 settings.put(setting.name(), setting.value());
             }
         }
+        continued.forEach(
+                (object, values) ->
+                        values.forEach(
+                                (name, parts) ->
+                                        found.objects
+                                                .get(object)
+                                                .put(name, ValueForm.LINES.join(parts))));
         return found;
     }
 
@@ -71,6 +85,9 @@ abstract class BlockForm implements FileForm {
             add(lines, new ConfigObject(key, Map.of()));
         }
         List<Block> blocks = blocks(lines, key);
+        if (blocks.isEmpty()) {
+            throw FileForm.cannotHold(key);
+        }
         Block last = blocks.get(blocks.size() - 1);
         if (isInHeader(key, setting)) {
             Map<String, String> inHeader =
@@ -83,15 +100,16 @@ abstract class BlockForm implements FileForm {
                         .flatMap(block -> IntStream.range(block.body(), block.end()).boxed())
                         .filter(i -> nameIn(key, lines.get(i)).equals(Optional.of(setting)))
                         .toList();
+        Map<Setting, String> spellings = new HashMap<>(); // which the lines that stay keep
+        for (int place : present) {
+            spellings.putIfAbsent(
+                    readSetting(key, lines.get(place)).orElseThrow(), lines.get(place));
+        }
         List<String> written = new ArrayList<>();
         for (String part : value.map(ValueForm.LINES::items).orElse(List.of())) {
-            Setting next = new Setting(setting, part);
-            written.add( // a line that stays keeps its spelling
-                    present.stream()
-                            .map(lines::get)
-                            .filter(line -> readSetting(key, line).equals(Optional.of(next)))
-                            .findFirst()
-                            .orElseGet(() -> writeSetting(key, next)));
+            written.add(
+                    spellings.computeIfAbsent(
+                            new Setting(setting, part), next -> writeSetting(key, next)));
         }
         if (present.isEmpty()) {
             lines.addAll(placeOf(lines, last, setting), written);
@@ -161,19 +179,20 @@ abstract class BlockForm implements FileForm {
         List<Block> blocks = blocks(lines, key);
         for (int i = blocks.size() - 1; i >= 0; i--) {
             Block block = blocks.get(i);
+            int end = Math.min(block.end(), lines.size()); // the next block may have taken a line
             List<String> kept = new ArrayList<>(); // comments, which may be about the next block
-            for (String line : lines.subList(block.body(), block.end())) {
+            for (String line : lines.subList(block.body(), end)) {
                 if (line.isBlank() ? !kept.isEmpty() : nameIn(key, line).isEmpty()) {
                     kept.add(line);
                 }
             }
             // The last block takes the blank line before it along, unless it has its own.
             int start = block.start();
-            boolean isLast = block.end() == lines.size() && !lines.get(block.end() - 1).isBlank();
+            boolean isLast = end == lines.size() && !lines.get(end - 1).isBlank();
             if (isLast && kept.isEmpty() && start > 0 && lines.get(start - 1).isBlank()) {
                 start--;
             }
-            lines.subList(start, block.end()).clear();
+            lines.subList(start, end).clear();
             lines.addAll(start, kept);
         }
     }

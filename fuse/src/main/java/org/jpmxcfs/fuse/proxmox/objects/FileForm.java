@@ -25,6 +25,11 @@ interface FileForm {
         }
     }
 
+    /** The refusal of an edit whose result would be read as something else. */
+    static IllegalArgumentException cannotHold(ObjectKey key) {
+        return new IllegalArgumentException("the file cannot hold " + key + " as it is given");
+    }
+
     Found read(List<String> lines);
 
     /** Sets or removes a setting of an object that is there, or is implicit. */

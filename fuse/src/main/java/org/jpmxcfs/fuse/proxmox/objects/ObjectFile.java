@@ -187,7 +187,7 @@ public final class ObjectFile {
         lines.forEach(line -> next.append(line).append('\n'));
         ObjectFile result = new ObjectFile(form, Optional.of(next.toString()));
         if (result.hasDuplicate || !result.objects.equals(expected)) {
-            throw new IllegalArgumentException("the file cannot hold " + key + " as it is given");
+            throw FileForm.cannotHold(key);
         }
         return result;
     }

@@ -1,9 +1,14 @@
 package org.jpmxcfs.fuse.proxmox.reversal;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
@@ -49,16 +54,22 @@ final class SettingReversal {
         // New rules of a firewall all go to its top, so they are neighbours without being related.
         List<String> added = change.added();
         if (without(after, added).equals(before)
-                && added.stream().allMatch(line -> Collections.frequency(after, line) == 1)
-                && added.stream().allMatch(line -> Collections.frequency(present, line) == 1)) {
+                && hasEachOnce(after, added)
+                && hasEachOnce(present, added)) {
             return Optional.of(without(present, added));
         }
         LineMerge merge = LineMerge.of(after, present, before);
         return merge.conflicts().isEmpty() ? Optional.of(merge.lines()) : Optional.empty();
     }
 
+    private static boolean hasEachOnce(List<String> lines, List<String> wanted) {
+        Map<String, Long> counts = lines.stream().collect(groupingBy(line -> line, counting()));
+        return wanted.stream().allMatch(line -> counts.getOrDefault(line, 0L) == 1);
+    }
+
     private static List<String> without(List<String> lines, List<String> removed) {
-        return lines.stream().filter(line -> !removed.contains(line)).toList();
+        Set<String> gone = new HashSet<>(removed);
+        return lines.stream().filter(line -> !gone.contains(line)).toList();
     }
 
     private static List<String> items(ValueForm form, Optional<String> value) {

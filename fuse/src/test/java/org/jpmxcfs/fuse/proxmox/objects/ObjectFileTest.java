@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
@@ -227,6 +229,42 @@ class ObjectFileTest {
             }
         }
         assertTrue(edits > 50, "edits: " + edits);
+    }
+
+    /** A list of blocked addresses may fill most of the largest file. */
+    @Test
+    void shouldEditAnIpSetWithTensOfThousandsOfMembers() {
+        String members =
+                IntStream.range(0, 50_000)
+                        .mapToObj(i -> "10.0." + (i >> 8) + "." + (i & 255))
+                        .collect(Collectors.joining("\n"));
+        ObjectFile file = read("firewall/cluster.fw", "[IPSET blacklist]\n" + members + "\n");
+
+        ObjectFile edited =
+                file.with(
+                        FIREWALL.withSection("ipset blacklist"),
+                        "members",
+                        Optional.of("10.1.0.0\n" + members));
+
+        assertEquals("[IPSET blacklist]\n10.1.0.0\n" + members + "\n", text(edited));
+    }
+
+    @Test
+    void shouldRefuseAnObjectWhoseNameWouldBeReadAsAnother() {
+        ConfigObject user =
+                new ConfigObject(new ObjectKey(ObjectKind.USER, "a:b"), Map.of("enable", "1"));
+        ConfigObject group =
+                new ConfigObject(FIREWALL.withSection("group a b"), Map.of("rules", "IN DROP"));
+
+        assertThrows(IllegalArgumentException.class, () -> read("user.cfg").with(user));
+        assertThrows(IllegalArgumentException.class, () -> read("firewall/cluster.fw").with(group));
+    }
+
+    @Test
+    void shouldRemoveASectionThatIsThereTwiceAtTheEnd() {
+        ObjectFile file = read(VM, "name: db\n\n[PENDING]\ncores: 4\n\n[PENDING]\n");
+
+        assertEquals("name: db\n", text(file.without(DB.withSection("pending"))));
     }
 
     private static ObjectFile undo(ObjectFile file, ObjectFile before, ObjectChange change) {
