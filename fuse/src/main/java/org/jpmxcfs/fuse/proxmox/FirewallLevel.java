@@ -77,7 +77,7 @@ public enum FirewallLevel {
         LOG_LEVEL_OR_NONE(LOG_LEVELS + "|", "a log level such as info or nolog"),
         QUEUES("\\d+(:\\d+)?", "a queue, or a range such as 0:3"),
         HELPERS(
-                "((amanda|ftp|irc|netbios-ns|pptp|sane|sip|snmp|tftp)(,(?!$)|$))+",
+                "((amanda|ftp|irc|netbios-ns|pptp|sane|sip|snmp|tftp)(,(?!$)|$))++",
                 "a list such as ftp,sip"),
         ETHER_TYPES("\\S+", "a list of names from /etc/ethertypes"),
         WORD("\\S+", "one word, such as enable=1,rate=1/second");

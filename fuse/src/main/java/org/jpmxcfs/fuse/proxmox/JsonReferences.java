@@ -36,9 +36,10 @@ public final class JsonReferences {
             }
             return next.equals(present) ? content : MAPPER.writeValueAsBytes(next);
         } catch (JsonProcessingException e) {
+            int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
             throw new UserException(
                     "%s, line %d, is not JSON: restore it with 'jpmxcfs restore', then try this again"
-                            .formatted(path, e.getLocation().getLineNr()),
+                            .formatted(path, line),
                     e);
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
@@ -65,9 +66,13 @@ public final class JsonReferences {
                 ids.removeAll();
                 for (Map.Entry<String, JsonNode> entry : present.properties()) {
                     Section section = section(entry.getKey(), entry.getValue());
-                    References.change(path, section, change)
-                            .ifPresent(
-                                    to -> ids.set(to.id(), fields(entry.getValue(), section, to)));
+                    Section to = References.change(path, section, change).orElse(null);
+                    if (section.equals(to)) {
+                        ids.set(entry.getKey(), entry.getValue()); // whatever its form is
+                    } else if (to != null) {
+                        String id = to.id().equals(section.id()) ? entry.getKey() : to.id();
+                        ids.set(id, fields(entry.getValue(), section, to));
+                    }
                 }
             }
         }
@@ -98,7 +103,8 @@ public final class JsonReferences {
 
     private static ObjectNode fields(JsonNode present, Section from, Section to) {
         ObjectNode next = present.deepCopy();
-        if (present.path("id").asText().equals(from.id())) { // a fabric's node repeats its id
+        if (present.has("id")
+                && present.get("id").asText().equals(from.id())) { // a fabric's node repeats its id
             next.put("id", to.id());
         }
         for (String key : from.properties().keySet()) {
@@ -108,9 +114,9 @@ public final class JsonReferences {
             }
             if (values.isEmpty()) {
                 next.remove(key);
-            } else if (next.get(key).isArray()) {
+            } else if (next.path(key).isArray()) {
                 next.set(key, MAPPER.valueToTree(values));
-            } else if (next.get(key).isObject()) {
+            } else if (next.path(key).isObject()) {
                 ObjectNode names = next.putObject(key);
                 SectionFile.items(values.get(0)).forEach(name -> names.put(name, 1));
             } else {

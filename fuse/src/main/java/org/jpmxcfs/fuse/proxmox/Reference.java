@@ -29,18 +29,26 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
     /** Stands for the configurations of all guests. */
     static final String GUESTS = "nodes/*/*/*.conf";
 
+    /** As few options as possible. A repeated group would take stack space for each. */
+    private static final String OPTIONS = "(?s:.*?,)??";
+
     /** A disk or file on a storage: its group {@code volume} follows the name of the storage. */
     static final Pattern VOLUME =
             Pattern.compile(
                     "\\G(?:^(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\\d+|rootfs|vmstate"
-                            + "|hookscript|cicustom):\\s*|(?!^),)(?:[^,]*,)*?(?:[\\w-]+=)?"
+                            + "|hookscript|cicustom):\\s*|(?!^),)"
+                            + OPTIONS
+                            + "(?:[\\w-]+=)?"
                             + "(?<names>[A-Za-z][A-Za-z0-9._-]*):(?<volume>[^,\\s]+)");
+
+    /** An id after {@code vzdump}. Only a possessive quantifier repeats it without stack space. */
+    public static final String CRON_GUEST = "(?:\\s+\\d+(?!\\S))";
 
     private static final String DEVICE = "(?:hostpci|usb|virtiofs)\\d+:.*?\\b(?:mapping|dirid)=";
 
     /** The first option of a directory needs no key. */
     private static final String DIRECTORY =
-            "virtiofs\\d+:\\s*(?:[^,]*,)*?(?<names>[^,=\\s]+)(?=,|\\s*$)";
+            "virtiofs\\d+:\\s*" + OPTIONS + "(?<names>[^,=\\s]+)(?=,|\\s*$)";
 
     public enum Target {
         NODE("([^:]+)(?::\\d+)?"), // with a priority
@@ -100,7 +108,7 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
                     property("jobs.cfg", "storage", STORAGE, KEEP),
                     option("jobs.cfg", "fleecing", "storage", STORAGE, KEEP),
                     cron("--?node[ =](?<names>\\S+)", NODE, REMOVE_SECTION),
-                    cron("vzdump(?<names>(?:\\s+\\d+)+)", GUEST, REMOVE_SECTION),
+                    cron("vzdump(?<names>" + CRON_GUEST + "++)", GUEST, REMOVE_SECTION),
                     cron("--?exclude[ =](?<names>\\S+)", GUEST, REMOVE_PLACE),
                     cron("--?pool[ =](?<names>\\S+)", POOL, KEEP),
                     cron("--?storage[ =](?<names>\\S+)", STORAGE, KEEP),

@@ -285,6 +285,25 @@ class ReferencesTest {
         assertTrue(files.read("storage.cfg").isEmpty());
     }
 
+    @Test
+    void shouldKeepAppliedSectionsOfAnyForm() throws IOException {
+        String applied = "{\"zones\":{\"ids\":{\"x\":[],\"y z\":{\"nodes\":\"b\"},\"\":null}}}";
+        Files.writeString(tree.resolve("sdn/.running-config"), applied);
+
+        Map<String, String> after = after(References.renamed(files, "b", "c"));
+
+        assertEquals(applied.replace("\"b\"", "\"c\""), after.get("sdn/.running-config"));
+    }
+
+    @Test
+    void shouldRefuseJsonThatIsNestedTooDeep() throws IOException {
+        Files.writeString(tree.resolve("sdn/.running-config"), "[".repeat(2_000));
+
+        UserException refused = assertThrows(UserException.class, this::rename);
+
+        assertTrue(refused.getMessage().contains("is not JSON"), refused.getMessage());
+    }
+
     private Map<String, String> after(List<FileEdit> edits) throws IOException {
         Map<String, String> after = new TreeMap<>();
         for (FileEdit edit : edits) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -21,7 +22,7 @@ final class BackupCheck {
 
     /** A job of older versions. Proxmox disables one with a {@code #} before the command. */
     private static final Pattern CRON_JOB =
-            Pattern.compile("[^#]*\\svzdump((?:\\s+\\d+)*)(\\s.*|)");
+            Pattern.compile("[^#]*\\svzdump(" + Reference.CRON_GUEST + "*+)(\\s.*|)");
 
     private static final Pattern CRON_OPTION =
             Pattern.compile("\\s--?(\\w+)(?:[ =]([^-\\s]\\S*))?");

@@ -412,6 +412,33 @@ class ConfigCheckTest {
                 ConfigCheck.addedBy(before, after).stream().map(ConfigFault::place).toList());
     }
 
+    @Test
+    void shouldReadListsOfThousandsOfItems() throws Exception {
+        int count = 10_000;
+        Map<String, String> files =
+                Map.of(
+                        "vzdump.cron",
+                                "0 3 * * 6 root vzdump"
+                                        + " 7001".repeat(count)
+                                        + " 9999 --quiet 1\n",
+                        "nodes/berlin/qemu-server/7001.conf",
+                                "scsi0: "
+                                        + "a=1,".repeat(count)
+                                        + "file=gone:x\nvirtiofs0: "
+                                        + "a=1,".repeat(count)
+                                        + "share\n",
+                        "nodes/berlin/host.fw",
+                                "[OPTIONS]\nnf_conntrack_helpers: "
+                                        + "ftp,".repeat(count)
+                                        + "sip\n");
+
+        assertEquals(
+                List.of(
+                        "vzdump.cron, line 1: names guest 9999, which does not exist",
+                        "nodes/berlin/qemu-server/7001.conf, line 1: names storage gone, which does not exist"),
+                lines(files));
+    }
+
     private static SortedMap<String, byte[]> contents(Map<String, String> texts) {
         SortedMap<String, byte[]> files = new TreeMap<>();
         texts.forEach((path, text) -> files.put(path, Names.toBytes(text)));
