@@ -37,12 +37,10 @@ public final class WorkBudget implements AutoCloseable {
         T run() throws IOException;
     }
 
-    private WorkBudget(long deadlineNanos, long bytesMax, long keptBytesMax) {
+    private WorkBudget(long deadlineNanos, long bytesMax, long usedHeapBytesMax) {
         this.deadlineNanos = deadlineNanos;
         this.bytesMax = bytesMax;
-        long usedBytes = usedHeapBytes();
-        long halfOfFreeBytes = (Runtime.getRuntime().maxMemory() - usedBytes) / 2;
-        usedHeapBytesMax = usedBytes + Math.min(keptBytesMax, halfOfFreeBytes);
+        this.usedHeapBytesMax = usedHeapBytesMax;
     }
 
     /**
@@ -53,7 +51,25 @@ public final class WorkBudget implements AutoCloseable {
      * @param keptBytesMax by which the used heap may grow; never more than half of what is free
      */
     public static WorkBudget begin(long deadlineNanos, long bytesMax, long keptBytesMax) {
-        WorkBudget budget = new WorkBudget(deadlineNanos, bytesMax, keptBytesMax);
+        long usedBytes = usedHeapBytes();
+        long halfOfFreeBytes = (Runtime.getRuntime().maxMemory() - usedBytes) / 2;
+        long usedBytesMax = usedBytes + Math.min(keptBytesMax, halfOfFreeBytes);
+        WorkBudget budget = new WorkBudget(deadlineNanos, bytesMax, usedBytesMax);
+        CURRENT.set(budget);
+        return budget;
+    }
+
+    /**
+     * Lets the calling thread work only while a part of the heap is free, whoever uses the rest.
+     * Its first check looks at the heap, so that many small pieces of work cannot fill it either.
+     */
+    public static WorkBudget leaving(long freeHeapBytes) {
+        WorkBudget budget =
+                new WorkBudget(
+                        System.nanoTime() + Long.MAX_VALUE / 2,
+                        Long.MAX_VALUE,
+                        Runtime.getRuntime().maxMemory() - freeHeapBytes);
+        budget.heapLookBytes = -HEAP_LOOK_EVERY_BYTES;
         CURRENT.set(budget);
         return budget;
     }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.NodeType;
 import org.jpmxcfs.materializer.tree.RequestLedger;
@@ -112,6 +113,7 @@ final class StateFile {
         Attributes root = row();
         loader.root(root.version(), root.writer(), root.mtime());
         for (long left = PackedNumbers.get(in); left > 0; left--) {
+            WorkBudget.check();
             Attributes row = row();
             rows.put(row.inode(), row);
             loader.row(row);

@@ -4,16 +4,17 @@ import static org.jpmxcfs.materializer.history.PathChange.ABSENT;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.OpenTransfer;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -78,8 +79,12 @@ public record TransferSummary(
     }
 
     private static Map<String, Attributes> byPath(Tree tree) {
-        return tree.entries().stream()
-                .collect(Collectors.toMap(node -> tree.pathOf(node.inode()), node -> node));
+        Map<String, Attributes> nodes = new HashMap<>();
+        for (Attributes node : tree.entries()) {
+            WorkBudget.check();
+            nodes.put(tree.pathOf(node.inode()), node);
+        }
+        return nodes;
     }
 
     /**
@@ -89,6 +94,7 @@ public record TransferSummary(
     private static Set<Long> rewritten(OpenTransfer transfer, Tree tree) {
         Set<Long> inodes = new HashSet<>();
         for (Transfer.Row row : transfer.rows().values()) {
+            WorkBudget.check();
             Attributes present = tree.get(row.inode());
             if (present != null
                     && !present.isDirectory()

@@ -121,15 +121,35 @@ public final class HistoryView implements AutoCloseable {
 
     /**
      * The view of a stopped node, which this process brings up to date. If the data directory
-     * cannot be written, it is a {@linkplain #temporary temporary} one.
+     * cannot be written, or its disk is nearly full, it is a {@linkplain #temporary temporary} one.
      */
     public static HistoryView ofStopped(DataDirectory data, ProgressListener progress)
             throws IOException {
+        return ofStopped(data, progress, DiskSpace::freeBytes);
+    }
+
+    static HistoryView ofStopped(
+            DataDirectory data, ProgressListener progress, ToLongFunction<Path> freeBytes)
+            throws IOException {
+        RoundCheck hasSpace =
+                () -> {
+                    if (freeBytes.applyAsLong(data.journal()) < freeBytesMin(data)) {
+                        throw new FileSystemException(data + " is nearly full");
+                    }
+                };
         try {
-            return updated(data, data.view(), progress, () -> {});
+            return updated(data, data.view(), progress, hasSpace);
         } catch (StoreException | FileSystemException unusable) {
-            return temporary(data, progress);
+            return temporary(data, progress, freeBytes);
         }
+    }
+
+    /**
+     * The free space below which the view in a data directory does not grow. Retention keeps the
+     * whole reserve free, so this is reached only when others fill the disk.
+     */
+    static long freeBytesMin(DataDirectory data) {
+        return History.reserveBytes(data.journal().toFile().getTotalSpace()) / 2;
     }
 
     /**

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.Replayer;
@@ -36,6 +37,7 @@ final class StepReader {
         static final Found NOTHING = new Found(PathState.NOTHING, Optional.empty());
 
         Version read(String path) {
+            WorkBudget.check();
             return new Version(state, ObjectFile.read(path, content.map(Content::toBytes)));
         }
     }
@@ -148,6 +150,7 @@ final class StepReader {
     }
 
     private Found find(String path) throws IOException {
+        WorkBudget.check();
         Attributes node = tree.find(path);
         if (node == null) {
             return Found.NOTHING;

@@ -1,13 +1,11 @@
 package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.status.ViewProgress;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -15,6 +13,7 @@ import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.slf4j.Logger;
@@ -23,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the view of a running node up to date, in a thread of its own. It gives way to clients:
  * unless a reader waits, it takes half a processor at most, and a tenth while they write much.
+ *
+ * <p>The updater needs a second tree, and a daemon ends when its heap is used up. So once the heap
+ * gets short, a {@link ViewProcess} does the work until the daemon stops.
  */
 public final class ViewKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ViewKeeper.class);
@@ -46,6 +48,9 @@ public final class ViewKeeper implements AutoCloseable {
     /** With less free space the view is deleted, so that changes go on. */
     private static final long FULL_BYTES = 16L << 20;
 
+    /** Left for the daemon's own tree, which may have to take over another of 128 MiB at once. */
+    private static final long FREE_HEAP_BYTES = 256L << 20;
+
     /**
      * The result of a round.
      *
@@ -57,7 +62,10 @@ public final class ViewKeeper implements AutoCloseable {
     private final DataDirectory data;
     private final ChronicleJournal journal;
     private final LongSupplier appliedIndex;
+    private final long freeHeapBytes;
     private final ViewUpdater updater;
+    private final ViewProcess process;
+    private boolean isHeapShort;
     private final BackgroundTask task =
             new BackgroundTask(
                     "view",
@@ -71,6 +79,16 @@ public final class ViewKeeper implements AutoCloseable {
 
     /** All entries up to {@code appliedIndex} are final. */
     public ViewKeeper(DataDirectory data, ChronicleJournal journal, LongSupplier appliedIndex) {
+        this(data, journal, appliedIndex, FREE_HEAP_BYTES);
+    }
+
+    ViewKeeper(
+            DataDirectory data,
+            ChronicleJournal journal,
+            LongSupplier appliedIndex,
+            long freeHeapBytes) {
+        this.freeHeapBytes = freeHeapBytes;
+        this.process = new ViewProcess(data);
         this.data = data;
         this.journal = journal;
         this.appliedIndex = appliedIndex;
@@ -119,24 +137,25 @@ public final class ViewKeeper implements AutoCloseable {
         long storedBefore = newest.storedIndex();
         long last = appliedIndex.getAsLong();
         long startNanos = System.nanoTime();
+        ViewProgress progress;
         try {
             requireSpace();
             try {
-                runRound();
+                progress = runRound();
             } catch (IOException | RuntimeException outdated) {
                 // Retention or a snapshot has taken away what was open, or the file was damaged.
                 LOG.debug("the view is opened again", outdated);
-                runRound();
+                progress = runRound();
             }
         } catch (IOException | RuntimeException e) {
             newest = new Round(question, 0, 0, FailureText.of(e));
             throw e;
         }
-        newest = new Round(question, updater.position(), updater.storedPosition(), "");
+        newest = new Round(question, progress.index(), progress.storedIndex(), "");
         long workedNanos = System.nanoTime() - startNanos;
         boolean isBusy = appliedIndex.getAsLong() - last > BUSY_ENTRIES;
         long restNanos = workedNanos * (isBusy ? BUSY_RESTS : 1);
-        if (updater.position() < last) {
+        if (progress.index() < last) {
             return isAwaited ? 0 : restNanos;
         }
         currentNanos = System.nanoTime();
@@ -144,22 +163,34 @@ public final class ViewKeeper implements AutoCloseable {
         return Math.max(isQuiet ? QUIET_NANOS : LOOK_NANOS, restNanos);
     }
 
-    private void runRound() throws IOException {
+    @SuppressWarnings("try") // the budget limits its thread
+    private ViewProgress runRound() throws IOException {
+        long last = appliedIndex.getAsLong();
+        if (isHeapShort) {
+            return process.advance(last);
+        }
         long startNanos = System.nanoTime();
-        updater.advance(
-                journal.snapshot(appliedIndex.getAsLong()),
-                journal.id(),
-                () -> task.isStopped() || System.nanoTime() - startNanos > ROUND_NANOS);
+        try (WorkBudget budget = WorkBudget.leaving(freeHeapBytes)) {
+            updater.advance(
+                    journal.snapshot(last),
+                    journal.id(),
+                    () -> task.isStopped() || System.nanoTime() - startNanos > ROUND_NANOS);
+            return new ViewProgress(updater.position(), updater.storedPosition(), last);
+        } catch (WorkBudget.Exceeded e) {
+            LOG.info(
+                    "the heap is short: a child process keeps the view of the history from now on");
+            isHeapShort = true;
+            return process.advance(last);
+        }
     }
 
     private void requireSpace() throws IOException {
         long freeBytes = DiskSpace.freeBytes(data.journal());
-        // Retention keeps the whole reserve free, so the view stops only when others fill the disk.
-        if (freeBytes
-                >= History.reserveBytes(Files.getFileStore(data.journal()).getTotalSpace()) / 2) {
+        if (freeBytes >= HistoryView.freeBytesMin(data)) {
             return;
         }
         updater.close();
+        process.end();
         if (freeBytes < FULL_BYTES) {
             DerivedDatabase.delete(data.view());
         }
@@ -168,7 +199,9 @@ public final class ViewKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!task.stop()) {
+        boolean isStopped = task.stop();
+        process.end();
+        if (!isStopped) {
             return; // the thread still owns the updater
         }
         try (updater) {

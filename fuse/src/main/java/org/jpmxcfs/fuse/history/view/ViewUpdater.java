@@ -68,6 +68,11 @@ final class ViewUpdater implements AutoCloseable {
         return replayer.tree().appliedIndex();
     }
 
+    /** Where the journal has the last entry that was read, if that is known. */
+    Optional<RecordPosition> place() {
+        return Optional.ofNullable(place);
+    }
+
     /** The position that readers see. No entry from there to {@link #position} changed the view. */
     long storedPosition() {
         return stored;
@@ -290,6 +295,7 @@ final class ViewUpdater implements AutoCloseable {
         replayer = null;
         steps = null;
         recorder = null;
+        place = null;
         isWriting = false;
         if (open != null) {
             open.close();

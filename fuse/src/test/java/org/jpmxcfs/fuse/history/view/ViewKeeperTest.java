@@ -22,12 +22,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The view of a running node, and what may happen to its file and its journal. */
+@ParameterizedClass(name = "in a child process: {0}")
+@ValueSource(booleans = {false, true})
 class ViewKeeperTest {
     private static final String DB = vm("node1", 103);
     private static final String CREATED = "vm 103: created on node1";
 
+    @Parameter boolean isHeapShort;
     @TempDir Path dir;
 
     private ClusterStory story;
@@ -43,7 +49,12 @@ class ViewKeeperTest {
     }
 
     private void startKeeper() {
-        keeper = new ViewKeeper(story.data, story.journal, story::lastIndex);
+        keeper =
+                new ViewKeeper(
+                        story.data,
+                        story.journal,
+                        story::lastIndex,
+                        isHeapShort ? Long.MAX_VALUE : 0);
         keeper.start();
     }
 
