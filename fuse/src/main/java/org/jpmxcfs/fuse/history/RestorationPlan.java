@@ -274,7 +274,10 @@ public final class RestorationPlan {
 
     /** The findings of {@code check} that the tree would have afterwards, and does not have now. */
     public List<ConfigCheck.Finding> newFindings() throws IOException {
-        SortedMap<String, byte[]> before = ConfigCheck.read(now);
+        SortedMap<String, byte[]> before = ConfigCheck.readWithinHeap(now).orElse(null);
+        if (before == null) {
+            return List.of(ConfigCheck.NOT_CHECKED.finding());
+        }
         SortedMap<String, byte[]> after = new TreeMap<>(before);
         for (Action action : actions()) {
             if (action.refusal.isEmpty() && !TreePaths.isSecret(action.path)) {

@@ -43,6 +43,6 @@ record MailSource(NodeConfig config, NodeStorage storage, NodeEngine engine)
 
     @Override
     public List<ConfigFault> faults() throws IOException {
-        return ConfigCheck.of(ConfigCheck.read(engine.files()), config.nodeName());
+        return ConfigCheck.withinHeap(engine.files(), config.nodeName());
     }
 }

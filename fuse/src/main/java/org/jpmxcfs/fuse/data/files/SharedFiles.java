@@ -10,12 +10,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jpmxcfs.log.util.WorkBudget;
 
 /**
  * Files of the tree, accessed inside the daemon or through its mount. Paths have no slash at either
  * end. The message of an exception is one line with a remedy.
  */
 public interface SharedFiles {
+    /** The memory for working on a file, beside its path and content. */
+    int FILE_BYTES = 512;
+
     enum Kind {
         NOTHING,
         FILE,
@@ -40,19 +44,30 @@ public interface SharedFiles {
     /** The contents of all wanted files at or below some paths, by path. */
     default SortedMap<String, byte[]> contents(Collection<String> paths, Predicate<String> isWanted)
             throws IOException {
+        return contents(paths, isWanted, Long.MAX_VALUE).orElseThrow();
+    }
+
+    /** The same; empty if they need more memory than this. */
+    default Optional<SortedMap<String, byte[]>> contents(
+            Collection<String> paths, Predicate<String> isWanted, long bytesMax)
+            throws IOException {
         SortedMap<String, byte[]> files = new TreeMap<>();
         Deque<String> left = new ArrayDeque<>(paths);
-        while (!left.isEmpty()) {
+        long bytes = 0;
+        while (!left.isEmpty() && bytes <= bytesMax) {
+            WorkBudget.check();
             String path = left.pop();
             Kind kind = path.isEmpty() || isWanted.test(path) ? kind(path) : Kind.NOTHING;
             if (kind == Kind.FILE) {
                 // It may disappear at any time.
-                read(path).ifPresent(content -> files.put(path, content));
+                Optional<byte[]> content = read(path);
+                content.ifPresent(found -> files.put(path, found));
+                bytes += FILE_BYTES + path.length() + content.map(found -> found.length).orElse(0);
             } else if (kind == Kind.DIRECTORY) {
                 list(path).forEach(name -> left.push(path.isEmpty() ? name : path + '/' + name));
             }
         }
-        return files;
+        return bytes <= bytesMax ? Optional.of(files) : Optional.empty();
     }
 
     /** All paths at or below one, each directory after what is in it. */

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.proxmox.check;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,11 +35,34 @@ public final class ConfigCheck {
         }
     }
 
+    /** What a daemon finds in place of all else if the tree is too large for it. */
+    public static final ConfigFault NOT_CHECKED =
+            new ConfigFault(
+                    FindingCode.NOT_CHECKED,
+                    "the tree",
+                    "is too large to be checked in this process; run 'jpmxcfs check'",
+                    "",
+                    path -> false);
+
+    /** The check has each content twice, and a daemon ends when its heap is used up. */
+    static final long DAEMON_BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
+
     private ConfigCheck() {}
 
     /** The files of a tree that are checked; keys, passwords and locks are not read. */
     public static SortedMap<String, byte[]> read(SharedFiles tree) throws IOException {
         return tree.contents(List.of(""), path -> !TreePaths.isSecret(path));
+    }
+
+    /** As {@link #read}, for a daemon; empty if its heap is too small for the tree. */
+    public static Optional<SortedMap<String, byte[]>> readWithinHeap(SharedFiles tree)
+            throws IOException {
+        return tree.contents(List.of(""), path -> !TreePaths.isSecret(path), DAEMON_BYTES_MAX);
+    }
+
+    /** Checks a tree in a daemon, or finds {@link #NOT_CHECKED}. */
+    public static List<ConfigFault> withinHeap(SharedFiles tree, String node) throws IOException {
+        return readWithinHeap(tree).map(files -> of(files, node)).orElse(List.of(NOT_CHECKED));
     }
 
     /** Checks the contents that {@link #read} returns, on the node with this name. */

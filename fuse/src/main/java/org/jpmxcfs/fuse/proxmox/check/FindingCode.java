@@ -22,7 +22,8 @@ public enum FindingCode {
     WITNESS_IS_GUEST("witness-is-guest", Weight.WRONG),
     MEMBER_WITHOUT_DIRECTORY("member-without-directory", Weight.HINT),
     PERMISSION_WITHOUT_GUEST("permission-without-guest", Weight.HINT),
-    NO_BACKUP("no-backup", Weight.HINT);
+    NO_BACKUP("no-backup", Weight.HINT),
+    NOT_CHECKED("not-checked", Weight.HINT);
 
     /** How bad a finding is. */
     public enum Weight {

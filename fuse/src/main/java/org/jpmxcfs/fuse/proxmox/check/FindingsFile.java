@@ -2,8 +2,10 @@ package org.jpmxcfs.fuse.proxmox.check;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.data.files.SequencedFiles;
+import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.mount.virtual.HiddenFile;
 import org.jpmxcfs.fuse.mount.virtual.LastText;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
@@ -39,6 +41,11 @@ public final class FindingsFile implements HiddenFile {
     }
 
     private byte[] check() {
+        Tree now = tree.get();
+        long bytes = now.totalBytes() + (long) now.nodeCount() * SharedFiles.FILE_BYTES;
+        if (bytes > ConfigCheck.DAEMON_BYTES_MAX) { // spares each call the reading
+            return StatusJson.bytes(Findings.of(List.of(ConfigCheck.NOT_CHECKED)));
+        }
         try {
             SequencedFiles files = new SequencedFiles(tree, null);
             return StatusJson.bytes(Findings.of(ConfigCheck.of(ConfigCheck.read(files), node)));
