@@ -32,6 +32,11 @@ record MailSource(NodeConfig config, NodeStorage storage, NodeEngine engine)
     }
 
     @Override
+    public boolean isWitness() {
+        return config.mount().isEmpty() && config.observed().isEmpty();
+    }
+
+    @Override
     public boolean isReady() {
         return config.observed().isPresent() || engine.isQuorate();
     }

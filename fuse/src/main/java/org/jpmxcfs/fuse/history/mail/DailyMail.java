@@ -36,6 +36,9 @@ public final class DailyMail implements AutoCloseable {
     public interface Source {
         String nodeName();
 
+        /** A witness has no mount, so it cannot undo anything. */
+        boolean isWitness();
+
         /** False while the ledger cannot be written, and the tree may be outdated. */
         boolean isReady();
 
@@ -136,7 +139,13 @@ public final class DailyMail implements AutoCloseable {
 
     private Digest digest(Reported before, long dueMillis) throws IOException {
         Digest digest =
-                new Digest(source.nodeName(), clock.getZone(), before, dueMillis, source.faults());
+                new Digest(
+                        source.nodeName(),
+                        source.isWitness(),
+                        clock.getZone(),
+                        before,
+                        dueMillis,
+                        source.faults());
         try (HistoryView view = source.openView()) {
             digest.read(view);
         }

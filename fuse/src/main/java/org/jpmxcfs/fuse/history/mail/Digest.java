@@ -29,6 +29,7 @@ final class Digest {
 
     private final AuthorText authors = new AuthorText();
     private final String node;
+    private final boolean isWitness;
     private final ZoneId zone;
     private final MailLedger.Reported before;
     private final long dueMillis;
@@ -41,11 +42,13 @@ final class Digest {
     /** A digest of the present findings, which has no changes until they are {@link #read}. */
     Digest(
             String node,
+            boolean isWitness,
             ZoneId zone,
             MailLedger.Reported before,
             long dueMillis,
             List<ConfigFault> faults) {
         this.node = node;
+        this.isWitness = isWitness;
         this.zone = zone;
         this.before = before;
         this.dueMillis = dueMillis;
@@ -124,8 +127,10 @@ final class Digest {
             lines.addAll(changeLines);
             addRest(lines, lineCount);
             lines.add(
-                    "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo NUMBER' takes a change back."
-                            .formatted(Printable.line(node)));
+                    "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo NUMBER' %stakes a change back."
+                            .formatted(
+                                    Printable.line(node),
+                                    isWitness ? "on a node of Proxmox " : ""));
         }
         return lines;
     }

@@ -35,6 +35,7 @@ class DailyMailTest {
     private final Instant firstDue = Instant.now().plus(Duration.ofHours(1));
     private DataDirectory data;
     private MailLedger ledger;
+    private boolean isWitness;
 
     @BeforeEach
     void start() throws IOException {
@@ -67,6 +68,16 @@ class DailyMailTest {
         assertTrue(mail.contains("  user.cfg, line 1: names guest 999"), mail);
         assertFalse(mail.contains("hunter2"), mail);
         assertEquals(index, node.tree().appliedIndex(), "an idle cluster writes nothing");
+    }
+
+    @Test
+    void shouldNotAdviseAnUndoOnAWitness() throws IOException {
+        isWitness = true;
+        write("notes.txt", "a\n");
+
+        lookOnDay(0);
+
+        assertTrue(mails().get(0).contains("undo NUMBER' on a node of Proxmox"), mails()::toString);
     }
 
     @Test
@@ -164,6 +175,11 @@ class DailyMailTest {
         @Override
         public String nodeName() {
             return "node1";
+        }
+
+        @Override
+        public boolean isWitness() {
+            return isWitness;
         }
 
         @Override
