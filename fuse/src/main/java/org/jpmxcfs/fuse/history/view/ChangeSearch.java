@@ -26,6 +26,9 @@ final class ChangeSearch {
     /** With more paths in a directory it is faster to go through all changes. */
     private static final int PATHS_MAX = 256;
 
+    /** The same with more changes of a setting or a value. */
+    static final int IDS_MAX = 16 << 10;
+
     /** Names that one file is followed through. */
     private static final int NAMES_MAX = 256;
 
@@ -180,24 +183,40 @@ final class ChangeSearch {
                 PathState.NOTHING.code());
     }
 
-    private void selectSettings() {
+    private void selectSettings() throws IOException {
         if (isByIds) {
             return; // the few changes of the subject are narrowed faster
         }
         if (query.search().isPresent()) {
             // LIKE ignores the case of ASCII letters only, so other characters are left to Java.
-            whereIdIn(
+            selectEdits(
                     """
-                    WITH found AS MATERIALIZED (
-                        SELECT f.since, f.until FROM texts t CROSS JOIN facts f ON f.value = t.id
-                        WHERE t.text LIKE ?)
-                    SELECT change FROM steps
-                    WHERE entry IN (SELECT since FROM found UNION SELECT until FROM found)""",
+                    SELECT s.change FROM texts t CROSS JOIN facts f ON f.value = t.id
+                    CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE t.text LIKE ?""",
+                    "SELECT 1 FROM edits e CROSS JOIN texts t ON t.id IN (e.old, e.new) WHERE e.change = c.id AND t.text LIKE ?",
                     "%" + query.search().get().replaceAll("[^ -~]", "_") + "%");
-        } else if (query.setting().isPresent()) {
-            whereIdIn(
-                    "SELECT change FROM edits WHERE key IN (SELECT id FROM keys WHERE name LIKE ?)",
+        }
+        if (query.setting().isPresent() && !isByIds) {
+            String keys = "(SELECT id FROM keys WHERE name LIKE ?)";
+            selectEdits(
+                    "SELECT change FROM edits WHERE key IN " + keys,
+                    "SELECT 1 FROM edits e WHERE e.change = c.id AND +e.key IN " + keys,
                     query.setting().get().replace('*', '%'));
+        }
+    }
+
+    /**
+     * Selects changes by their ids if they are few. Otherwise each change is tested in its turn,
+     * which soon finds a page of them.
+     */
+    private void selectEdits(String selectIds, String testChange, String pattern)
+            throws IOException {
+        List<Long> ids =
+                database.list(selectIds + " LIMIT " + IDS_MAX, row -> row.number(1), pattern);
+        if (ids.size() < IDS_MAX) {
+            whereIdIn("SELECT value FROM json_each(?)", ids.toString());
+        } else {
+            where("EXISTS (" + testChange + ")", pattern);
         }
     }
 

@@ -7,7 +7,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 2;
+    static final int FORMAT = 3;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -66,6 +66,7 @@ final class ViewSchema {
             CREATE TABLE edits (
                 change INTEGER, object INTEGER, key INTEGER, old INTEGER, new INTEGER,
                 old_set_by INTEGER, PRIMARY KEY (change, object, key)) WITHOUT ROWID;
+            CREATE INDEX edits_by_key ON edits (key);
             """;
 
     private static final List<String> UP_TO_BASE =
