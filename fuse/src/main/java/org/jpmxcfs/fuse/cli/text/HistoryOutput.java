@@ -98,7 +98,7 @@ public final class HistoryOutput {
                         Facts.timeOfMillis(head.timeMillis()),
                         head.by().isKnown() ? AUTHORS.forPeople(head.by()) : AuthorText.UNKNOWN,
                         head.node(),
-                        ChangeWords.withQuiet(change).stream()
+                        ChangeWords.atLeastOne(change).stream()
                                 .map(Line::toString)
                                 .collect(Collectors.joining("; ")));
     }

@@ -183,7 +183,7 @@ final class ChangeGrouping {
     }
 
     /** Whether a program may need several processes and steps for one save, as a shell does. */
-    private static boolean isByHand(Author by) {
+    static boolean isByHand(Author by) {
         return !by.isApiWorker() && !by.isTask() && !isCommand(by);
     }
 

@@ -26,4 +26,8 @@ public record ChangeHead(
     public String taskType() {
         return by.apiRequest().split(" ", 2)[0];
     }
+
+    public boolean isRollback() {
+        return taskType().endsWith("rollback");
+    }
 }

@@ -98,7 +98,7 @@ final class ChangeReader {
     }
 
     Change change(ChangeHead head) throws IOException {
-        Map<String, PathRow> rows = paths(head.firstIndex());
+        Map<String, PathRow> rows = paths(head);
         Map<Long, PathRow> leftByGuests = new HashMap<>();
         Map<Long, String> pathsOfGuests = new HashMap<>();
         for (PathRow row : rows.values()) {
@@ -156,7 +156,7 @@ final class ChangeReader {
                 to.hasOtherLines());
     }
 
-    private Map<String, PathRow> paths(long change) throws IOException {
+    private Map<String, PathRow> paths(ChangeHead head) throws IOException {
         Map<String, PathRow> rows = new LinkedHashMap<>();
         database.list(
                         """
@@ -173,12 +173,34 @@ final class ChangeReader {
                                         PathState.ofCode(row.number(5)),
                                         row.text(6),
                                         row.flag(7)
-                                                ? Optional.of(new Owner(row.number(7), row.text(8)))
+                                                ? Optional.of(
+                                                        owner(
+                                                                head,
+                                                                row.number(7),
+                                                                row.text(8),
+                                                                row.number(3)))
                                                 : Optional.empty(),
                                         row.flag(9)),
-                        change)
+                        head.firstIndex())
                 .forEach(row -> rows.put(row.path(), row));
         return rows;
+    }
+
+    private Owner owner(ChangeHead head, long life, String name, long index) throws IOException {
+        if (!head.isRollback()) {
+            return new Owner(life, name, Optional.empty());
+        }
+        return new Owner(
+                life,
+                name,
+                database.first(
+                        """
+                        SELECT t.text FROM keys k JOIN facts f ON f.key = k.id JOIN texts t ON t.id = f.value
+                        WHERE k.section = '' AND k.name = 'parent' AND f.object = ?1
+                        AND f.until > ?2 AND f.since <= ?2""",
+                        row -> row.text(1),
+                        life,
+                        index));
     }
 
     /** The objects of a change by their paths; for a guest, by one that it had in that change. */

@@ -13,6 +13,8 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -72,9 +74,15 @@ public final class ChangeWords {
         return lines(change, true);
     }
 
-    /** What {@link #withQuiet} says, as one line for a message; of many objects, the first ones. */
+    /** What {@link #of} says, else {@link #withQuiet}: for a change that must have some words. */
+    public static List<Line> atLeastOne(Change change) {
+        List<Line> lines = of(change);
+        return lines.isEmpty() ? withQuiet(change) : lines;
+    }
+
+    /** The same as one line for a message; of many objects, the first ones. */
     public static String inOneLine(Change change) {
-        return SettingWords.some(withQuiet(change).stream().map(Line::toString).toList(), "; ");
+        return SettingWords.some(atLeastOne(change).stream().map(Line::toString).toList(), "; ");
     }
 
     /** A line for each object with all of its settings, for a change that was narrowed to a few. */
@@ -94,9 +102,15 @@ public final class ChangeWords {
 
     private static List<Line> lines(Change change, boolean withQuiet) {
         List<Item> items = items(change);
+        if (!withQuiet && items.size() > 1) {
+            items.removeIf(ChangeWords::isDefaultStorage);
+        }
         Optional<Item> owner = owner(items);
         Set<String> belongings = new LinkedHashSet<>();
-        boolean hasObjects = items.stream().anyMatch(item -> !item.sections().isEmpty());
+        boolean hidesBlanks =
+                !withQuiet
+                        && (items.stream().anyMatch(item -> !item.sections().isEmpty())
+                                || !isByHand(change.head().by()));
         List<Item> told = new ArrayList<>();
         for (Item item : items) {
             if (owner.isPresent() && isOwnedBy(item, owner.get())) {
@@ -105,7 +119,7 @@ public final class ChangeWords {
                     && isSecretFile(item)
                     && change.head().takeover().isEmpty()) {
                 belongings.add("secret");
-            } else if (withQuiet || !hasObjects || !isBlank(item)) {
+            } else if (!hidesBlanks || !isBlank(item)) {
                 told.add(item);
             }
         }
@@ -187,6 +201,22 @@ public final class ChangeWords {
                         .allMatch(section -> Belongings.belongsTo(owner.key(), section));
     }
 
+    /** Proxmox has the storage {@code local} without a file, and writes it with the first other. */
+    private static boolean isDefaultStorage(Item item) {
+        return item.key().equals(new ObjectKey(ObjectKind.STORAGE, "local"))
+                && item.file().pathBefore().isEmpty()
+                && item.sections()
+                        .get(0)
+                        .setting("path")
+                        .flatMap(SettingChange::after)
+                        .equals(Optional.of("/var/lib/vz"));
+    }
+
+    /** An observer does not know the authors of other nodes, which are mostly Proxmox's. */
+    private static boolean isByHand(Author by) {
+        return by.isKnown() && ChangeGrouping.isByHand(by);
+    }
+
     /** Whether it is a file that Proxmox creates, without anything in it, when it looks into it. */
     private static boolean isBlank(Item item) {
         ChangedFile file = item.file();
@@ -209,7 +239,7 @@ public final class ChangeWords {
                     item.effect() == Effect.REMOVED && item.file().paths().size() > 1;
             return isMovedAside
                     ? List.of("configuration moved to " + Names.toText(item.file().path()))
-                    : GuestWords.of(head, item.sections());
+                    : GuestWords.of(head, item.file(), item.sections());
         }
         if (item.effect() == Effect.REMOVED) {
             return List.of("removed");
@@ -244,8 +274,8 @@ public final class ChangeWords {
         if (file.paths().size() > 1) {
             return List.of("moved from " + Names.toText(file.pathBefore().get()));
         }
-        if (file.guest().isPresent() && head.taskType().endsWith("rollback")) {
-            return List.of("rolled back");
+        if (file.guest().isPresent() && head.isRollback()) {
+            return List.of(GuestWords.rolledBack(file.guest().get().rolledBackTo()));
         }
         return file.hasOtherLines() ? List.of("changed") : List.of();
     }

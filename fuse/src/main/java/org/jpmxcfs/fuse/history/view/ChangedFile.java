@@ -34,8 +34,10 @@ public record ChangedFile(
      *
      * @param life as in {@link GuestLife#life}
      * @param name empty if it has none
+     * @param rolledBackTo the snapshot, if the change is a rollback. Its settings do not tell: the
+     *     newest snapshot is the guest's {@code parent} before and after.
      */
-    public record Owner(long life, String name) {}
+    public record Owner(long life, String name, Optional<String> rolledBackTo) {}
 
     public ChangedFile {
         objects = List.copyOf(objects);

@@ -24,21 +24,27 @@ final class GuestWords {
             Pattern.compile("(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\\d+");
 
     private final ChangeHead head;
+    private final Optional<String> rolledBackTo;
     private final ObjectKey guest;
     private final Map<String, ObjectChange> sections = new LinkedHashMap<>();
     private final Map<String, SettingChange> untold = new LinkedHashMap<>(); // of the guest itself
     private final List<String> words = new ArrayList<>();
 
-    private GuestWords(ChangeHead head, List<ObjectChange> changes) {
+    private GuestWords(ChangeHead head, ChangedFile file, List<ObjectChange> changes) {
         this.head = head;
+        this.rolledBackTo = file.guest().flatMap(ChangedFile.Owner::rolledBackTo);
         this.guest = changes.get(0).key();
         changes.forEach(change -> sections.put(change.key().section(), change));
         settingsOf("").forEach(setting -> untold.put(setting.name(), setting));
     }
 
     /** The words for the changed sections of one guest; none if nobody would call it a change. */
-    static List<String> of(ChangeHead head, List<ObjectChange> changes) {
-        return new GuestWords(head, changes).tell();
+    static List<String> of(ChangeHead head, ChangedFile file, List<ObjectChange> changes) {
+        return new GuestWords(head, file, changes).tell();
+    }
+
+    static String rolledBack(Optional<String> snapshot) {
+        return "rolled back" + snapshot.map(" to snapshot "::concat).orElse("");
     }
 
     private List<String> tell() {
@@ -50,6 +56,9 @@ final class GuestWords {
         if (effect == Effect.ADDED) {
             return List.of(
                     creation() + node.flatMap(SettingChange::after).map(" on "::concat).orElse(""));
+        }
+        if (newValue("lock").equals(Optional.of("destroyed"))) {
+            return List.of("being destroyed"); // Proxmox has replaced all settings by this lock
         }
         node.filter(move -> move.before().isPresent() && move.after().isPresent())
                 .ifPresent(
@@ -104,12 +113,19 @@ final class GuestWords {
                                     words.add(
                                             name + ": " + SettingWords.of(guest.kind(), setting)));
         }
-        Optional<String> parent =
-                Optional.ofNullable(untold.get("parent")).flatMap(SettingChange::after);
-        if (head.taskType().endsWith("rollback") || (parent.isPresent() && snapshots.isEmpty())) {
-            words.add("rolled back" + parent.map(" to snapshot "::concat).orElse(""));
+        Optional<String> parent = newValue("parent");
+        boolean isRolledBack =
+                head.isRollback()
+                        ? newValue("lock").isEmpty() // otherwise it has only begun
+                        : parent.isPresent() && snapshots.isEmpty();
+        if (isRolledBack) {
+            words.add(rolledBack(parent.or(() -> rolledBackTo)));
             untold.remove("vmgenid"); // each rollback makes a new one
         }
+    }
+
+    private Optional<String> newValue(String name) {
+        return Optional.ofNullable(untold.get(name)).flatMap(SettingChange::after);
     }
 
     /** A disk that is detached stays with its guest as {@code unusedN}. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -123,7 +124,7 @@ public final class RecentSaves {
                         save.place(),
                         ofSource.get(0).before(),
                         ofPlace.get(ofPlace.size() - 1).after());
-        return new Change(head, List.of(withObjects(save, from, whole)));
+        return new Change(head, List.of(withObjects(head, save, from, whole)));
     }
 
     private List<Step> removeSteps(PathChange save, String path) {
@@ -160,7 +161,8 @@ public final class RecentSaves {
                 save.kind() != PathChange.Kind.SET_MTIME);
     }
 
-    private static ChangedFile withObjects(PathChange save, String from, Step whole) {
+    private static ChangedFile withObjects(
+            ChangeHead head, PathChange save, String from, Step whole) {
         String to = whole.path();
         ChangedFile plain =
                 withoutObjects(
@@ -175,14 +177,13 @@ public final class RecentSaves {
         List<ObjectChange> objects = new ArrayList<>();
         before.get().changesTo(after.get()).forEach(change -> objects.add(masked(change)));
         guest.ifPresent(key -> objects.addAll(location(key, plain)));
-        ObjectFile newest = (whole.after().isPresent() ? after : before).get();
         return new ChangedFile(
                 plain.pathBefore(),
                 plain.pathAfter(),
                 plain.indexBefore(),
                 plain.indexAfter(),
                 plain.isDirectory(),
-                guest.map(key -> new ChangedFile.Owner(0, nameIn(newest, key))),
+                guest.map(key -> owner(head, before.get().find(key), after.get().find(key))),
                 objects,
                 !before.get().otherLines().equals(after.get().otherLines()));
     }
@@ -191,10 +192,19 @@ public final class RecentSaves {
         return Optional.ofNullable(GuestPath.parse(path)).map(ObjectFile::keyOf);
     }
 
-    private static String nameIn(ObjectFile file, ObjectKey guest) {
-        return file.find(guest)
-                .flatMap(object -> object.setting("name").or(() -> object.setting("hostname")))
-                .orElse("");
+    /** A guest keeps its name while its file has none: Proxmox empties it before it deletes it. */
+    private static ChangedFile.Owner owner(
+            ChangeHead head, Optional<ConfigObject> before, Optional<ConfigObject> after) {
+        return new ChangedFile.Owner(
+                0,
+                after.flatMap(RecentSaves::name)
+                        .or(() -> before.flatMap(RecentSaves::name))
+                        .orElse(""),
+                after.filter(guest -> head.isRollback()).flatMap(guest -> guest.setting("parent")));
+    }
+
+    private static Optional<String> name(ConfigObject guest) {
+        return guest.setting("name").or(() -> guest.setting("hostname"));
     }
 
     /** The change of a guest's node, if there is one. */

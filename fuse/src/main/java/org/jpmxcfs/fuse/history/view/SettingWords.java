@@ -132,6 +132,9 @@ public final class SettingWords {
     }
 
     static String shortened(String value) {
+        if (value.isBlank()) {
+            return "\"\"";
+        }
         return value.codePointCount(0, value.length()) <= VALUE_CHARS_MAX
                 ? value
                 : value.substring(0, value.offsetByCodePoints(0, VALUE_CHARS_MAX - 3)) + "...";

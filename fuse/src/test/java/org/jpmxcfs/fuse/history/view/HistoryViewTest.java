@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Moment;
@@ -88,6 +90,18 @@ class HistoryViewTest {
         assertTrue(
                 refusal.getMessage().contains("no space for a temporary view"), refusal::toString);
         assertFalse(Files.exists(asked.get(0)));
+    }
+
+    @Test
+    void shouldBuildTheViewOfAStoppedNodeElsewhereIfItsDiskIsNearlyFull() throws IOException {
+        ToLongFunction<Path> freeBytes = place -> place.startsWith(dir) ? 1 << 20 : Long.MAX_VALUE;
+
+        try (HistoryView view =
+                HistoryView.ofStopped(story.data, ProgressListener.NONE, freeBytes)) {
+            assertEquals(1, view.guests().withId(103).size());
+        }
+
+        assertFalse(Files.exists(story.data.view()));
     }
 
     @Test
@@ -234,6 +248,52 @@ class HistoryViewTest {
                 .edit("jobs.cfg", ",104", "");
 
         assertEquals("ann@pve | vm 104 web: destroyed\nann@pve | job nightly: vmid -104\n", told());
+    }
+
+    @Test
+    void shouldNotMentionEmptyFilesOfANodeWhoseProcessesAreUnknown() throws IOException {
+        story.later(Author.UNKNOWN).save("replication.cfg", "").save("ha/rules.cfg", "");
+        story.later(VIM).save("vzdump.cron", "0 2 * * * root vzdump --all 1\n");
+
+        assertEquals("vim | file vzdump.cron: created\n", told());
+    }
+
+    @Test
+    void shouldNotMentionTheStorageThatProxmoxHasWithoutAFile() throws IOException {
+        start = story.later(VIM).delete("storage.cfg").lastIndex();
+
+        story.later(worker("ann@pve", "POST /storage"))
+                .save("storage.cfg", "dir: local\n\tpath /var/lib/vz\n\nnfs: nas\n\texport /a\n");
+
+        assertEquals("ann@pve | storage nas: created (nfs)\n", told());
+    }
+
+    @Test
+    void shouldShowAnEmptyValueAsSuch() throws IOException {
+        story.later(VIM).edit(DB, "cores", "boot:  \ncores");
+        story.later(VIM).edit(DB, "boot:  ", "boot: order=scsi1");
+
+        assertEquals(
+                "vim | vm 103 db: boot set\nvim | vm 103 db: boot \"\" -> order=scsi1\n", told());
+    }
+
+    @Test
+    void shouldNameTheSnapshotOfARollbackThatLeavesTheParentAsItIs() throws IOException {
+        String rolledBack = CONFIG + "parent: s1\n\n[s1]\n" + CONFIG;
+        start = story.later(VIM).save(DB, rolledBack.replaceFirst("4096", "512")).lastIndex();
+
+        for (int i = 0; i < 2; i++) {
+            story.later(story.task("ann@pve", "qmrollback 103"))
+                    .edit(DB, "parent:", "lock: rollback\nparent:")
+                    .save(DB, rolledBack);
+        }
+
+        assertEquals(
+                """
+                ann@pve | vm 103 db: rolled back to snapshot s1, memory 512 -> 4096
+                ann@pve | vm 103 db: rolled back to snapshot s1
+                """,
+                told());
     }
 
     @Test
@@ -397,6 +457,31 @@ class HistoryViewTest {
                                 Optional.of("mem*"),
                                 none(),
                                 false)));
+    }
+
+    @Test
+    void shouldFindSettingsAndValuesThatAreTooManyToLookUp() throws IOException {
+        String many =
+                IntStream.rangeClosed(0, ChangeSearch.IDS_MAX)
+                        .mapToObj("net%d: bridge=vmbr7\n"::formatted)
+                        .collect(Collectors.joining());
+        story.later(VIM).save(vm("node1", 105), many);
+        start = story.lastIndex();
+        story.later(VIM).edit(DB, "vmbr0", "vmbr7");
+        story.later(VIM).edit(DB, "4096", "1");
+        story.later(VIM).edit(DB, "vmbr7", "vmbr8");
+
+        String both =
+                """
+                vim | vm 103 db: net0 bridge vmbr0 -> vmbr7
+                vim | vm 103 db: net0 bridge vmbr7 -> vmbr8
+                """;
+        Subject all = Subject.OfPath.EVERYTHING;
+        assertEquals(
+                both, told(new ChangeQuery(all, sinceStart(), Optional.of("net*"), none(), false)));
+        assertEquals(
+                both,
+                told(new ChangeQuery(all, sinceStart(), none(), Optional.of("vmbr7"), false)));
     }
 
     @Test
