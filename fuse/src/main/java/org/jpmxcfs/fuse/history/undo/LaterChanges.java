@@ -119,7 +119,7 @@ final class LaterChanges {
                 all.stream()
                         .filter(
                                 later ->
-                                        isRollback(later)
+                                        decidesAll(later, place.key)
                                                 || touches(
                                                         later.file,
                                                         place.key,
@@ -140,7 +140,7 @@ final class LaterChanges {
             List<String> before =
                     relevant(change == null ? planned.before() : change.before(), planned);
             List<String> after = change == null ? before : relevant(change.after(), planned);
-            if (before.equals(after) && !isRollback(later)) {
+            if (before.equals(after) && !decidesAll(later, place.key)) {
                 continue;
             }
             int undoneFrom =
@@ -168,6 +168,17 @@ final class LaterChanges {
                 : items;
     }
 
+    /** Whoever removes or creates an object also decides on the settings that it lacks. */
+    private static boolean decidesAll(Later later, ObjectKey key) {
+        boolean comesOrGoes =
+                later.file.objects().stream()
+                        .anyMatch(
+                                object ->
+                                        object.key().equals(key)
+                                                && object.effect() != ObjectChange.Effect.CHANGED);
+        return isRollback(later) || (comesOrGoes && !key.kind().isGuest());
+    }
+
     /** A rollback chooses all settings of its snapshot, also those that stay the same. */
     private static boolean isRollback(Later later) {
         List<ObjectChange> objects = later.file.objects();
@@ -180,7 +191,7 @@ final class LaterChanges {
                                                         && object.effect()
                                                                 == ObjectChange.Effect.CHANGED
                                                         && object.setting("parent").isPresent());
-        return later.head.taskType().endsWith("rollback") || hasOtherParent;
+        return later.head.isRollback() || hasOtherParent;
     }
 
     private static boolean touches(ChangedFile file, ObjectKey key, Optional<String> setting) {

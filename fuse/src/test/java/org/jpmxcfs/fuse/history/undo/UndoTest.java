@@ -132,6 +132,16 @@ class UndoTest {
     }
 
     @Test
+    void shouldNotChangeAStorageThatWasRemovedAndDefinedAgain() throws IOException {
+        bench.save(STORAGES, "dir: a\n\tcontent images,iso\n");
+        long narrowed = bench.save(STORAGES, "dir: a\n\tcontent images\n");
+        bench.save(STORAGES, "");
+        long again = bench.save("ben@pve", STORAGES, "dir: a\n\tcontent images\n");
+
+        assertContains("by ben@pve in change " + again, bench.refusal(narrowed));
+    }
+
+    @Test
     void shouldNotOpenAStorageToAllNodesByEmptyingItsList() throws IOException {
         bench.save(STORAGES, "dir: data\n\tnodes a\n");
         long added = bench.save(STORAGES, "dir: data\n\tnodes a,b\n");
