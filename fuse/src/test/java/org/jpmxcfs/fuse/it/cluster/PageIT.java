@@ -243,6 +243,28 @@ class PageIT {
     }
 
     @Test
+    void shouldKeepOlderChangesOpenWhenANewOneComes() {
+        // given more changes than a page has, below a directory of their own
+        Path directory = cluster.member(1).path("paged");
+        patiently(() -> Files.createDirectories(directory));
+        for (int i = 0; i <= 200; i++) {
+            Path file = directory.resolve("file-" + i + ".txt");
+            patiently(() -> Files.writeString(file, ""));
+        }
+        browser.open(SITE + "/#/changes/paged");
+        browser.awaitText(".change", "file-200.txt");
+        browser.click("button.more");
+        browser.awaitText(".changes", "file-0.txt");
+
+        // when
+        patiently(() -> Files.writeString(directory.resolve("newest.txt"), ""));
+
+        // then
+        browser.awaitText(".change", "newest.txt");
+        browser.awaitText(".changes", "file-0.txt");
+    }
+
+    @Test
     void shouldShowANodeThatGoesAwayAndComesBack() throws IOException {
         // given
         Member third = cluster.member(3);

@@ -22,7 +22,7 @@ const MOUNT = /^\/etc\/pve(?=\/|$)/;
 
 /** Opens the changes in `place`; returns a function that shows where an address leads. They follow what happens. */
 export function openChanges(place, signal) {
-  const known = { route: {}, changes: undefined, next: null, blame: undefined, refusal: '', lines: undefined };
+  const known = { route: {}, changes: undefined, next: null, isExtended: false, blame: undefined, refusal: '', lines: undefined };
   const draw = oncePerFrame(() => render(page(known, on), place), signal);
   const take = found => {
     Object.assign(known, found);
@@ -33,13 +33,29 @@ export function openChanges(place, signal) {
     const page = await ask('changes', { path, guest, setting, by, until, before, limit: PAGE }, signal);
     return page.changes.length || !page.next ? page : asked(route, page.next);
   };
+  /** The newest changes, and below them the older ones that were asked for. */
+  const renewed = async route => {
+    let page = await asked(route);
+    while (known.isExtended && page.next > known.changes[0]?.index) {
+      page = joined(page, await asked(route, page.next));
+    }
+    return page;
+  };
+  const more = async () => {
+    const { route, next } = known;
+    known.isExtended = true;
+    const older = await asked(route, next);
+    if (route === known.route && next === known.next) {
+      take(joined(known, older));
+    }
+  };
   const read = async () => {
     const { route } = known;
     const takeIfCurrent = found => route === known.route && take(found);
     try {
-      const page = await asked(route);
+      const page = await renewed(route);
       const blame = route.guest && await ask('blame', { guest: route.guest, at: route.until }, signal);
-      takeIfCurrent({ ...page, blame, refusal: '' });
+      takeIfCurrent({ ...(known.isExtended ? joined(page, known) : page), blame, refusal: '' });
     } catch (problem) {
       if (UNUSABLE.includes(problem.status)) {
         takeIfCurrent({ changes: [], next: null, blame: undefined, refusal: problem.message });
@@ -54,7 +70,7 @@ export function openChanges(place, signal) {
   };
   const typed = valuesOf => onceQuiet(event => filter(valuesOf(event.target.value.trim())), QUIET_MILLIS, signal);
   const on = {
-    more: () => asked(known.route, known.next).then(({ changes, next }) => take({ changes: [...known.changes, ...changes], next }), report),
+    more: () => more().catch(report),
     guest: typed(guest => ({ guest, path: '' })),
     setting: typed(setting => ({ setting })),
     path: typed(path => ({ path: path.replace(MOUNT, ''), guest: '' })),
@@ -74,10 +90,17 @@ export function openChanges(place, signal) {
   follow('gap', read, signal);
   ask('log', { limit: LINES_SHOWN }, signal).then(take, report);
   return route => {
-    known.route = route;
+    Object.assign(known, { route, isExtended: false });
     showFilters(place, route);
     read();
   };
+}
+
+/** A page, continued by what another has before its end. A change that has got further steps is in the newer one. */
+function joined(newer, older) {
+  const shown = new Set(newer.changes.map(change => change.firstIndex));
+  const rest = older.changes.filter(change => change.index < newer.next && !shown.has(change.firstIndex));
+  return { changes: [...newer.changes, ...rest], next: newer.next && older.next && Math.min(newer.next, older.next) };
 }
 
 /** A link may change the filters. The field in which somebody types is left alone. */
