@@ -38,6 +38,12 @@ public final class HistoryBenchmark implements Callable<Integer> {
     @Option(names = "--changes", description = "Changes of their settings (default: 1000000).")
     private long changes = 1_000_000;
 
+    @Option(
+            names = "--keep",
+            paramLabel = "DIR",
+            description = "Keep the data in this directory, and use what an earlier run has left.")
+    private Path kept;
+
     @Mixin private BuiltProgram program;
     @Mixin private Table table;
 
@@ -49,21 +55,35 @@ public final class HistoryBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (Scratch scratch = Scratch.make("history")) {
-            data = new DataDirectory(scratch.directory().resolve("data"));
-            String entries = "--entries=" + (long) (changes * ENTRIES_A_CHANGE);
-            if (new CommandLine(new LongHistory())
-                            .execute(data.toString(), entries, "--guests=" + guests, "--settings")
-                    != 0) {
-                return 1;
-            }
-            try (Daemon daemon = program.start(scratch.directory(), List.of())) {
-                measureBuild(daemon);
-                measureAnswers();
-            }
-            table.line("size of the view: %d MiB", Files.size(data.view()) >> 20);
+        if (kept != null) {
+            return measureIn(Files.createDirectories(kept.toAbsolutePath()));
         }
+        try (Scratch scratch = Scratch.make("history")) {
+            return measureIn(scratch.directory());
+        }
+    }
+
+    private int measureIn(Path place) throws IOException, InterruptedException {
+        data = new DataDirectory(place.resolve("data"));
+        if (Files.notExists(data.path()) && !writeJournal()) {
+            return 1;
+        }
+        boolean isBuilt = Files.exists(data.view());
+        try (Daemon daemon = program.start(place, List.of())) {
+            if (!isBuilt) {
+                measureBuild(daemon);
+            }
+            measureAnswers();
+        }
+        table.line("size of the view: %d MiB", Files.size(data.view()) >> 20);
         return 0;
+    }
+
+    private boolean writeJournal() {
+        String entries = "--entries=" + (long) (changes * ENTRIES_A_CHANGE);
+        return new CommandLine(new LongHistory())
+                        .execute(data.toString(), entries, "--guests=" + guests, "--settings")
+                == 0;
     }
 
     /** The daemon builds the journal's own index at the same time, on the same processor. */
@@ -86,6 +106,9 @@ public final class HistoryBenchmark implements Callable<Integer> {
         measure(RUNS, "history", id);
         measure(RUNS, "history", "guest-" + guest, "--setting=memory");
         measure(RUNS, "history", "--search=vm-" + id + "-disk-1");
+        measure(RUNS, "history", "--setting=memory", "-n", "50");
+        measure(RUNS, "history", "--setting=name", "-n", "50");
+        measure(RUNS, "history", "--search=vmbr0", "-n", "50");
         measure(RUNS, "blame", id);
         measure(
                 QUERY_RUNS,
