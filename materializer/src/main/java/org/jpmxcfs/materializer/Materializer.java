@@ -224,6 +224,11 @@ public final class Materializer implements AutoCloseable {
         return hotFiles;
     }
 
+    /** Whether more than locks and the status of HA services has changed after this entry. */
+    public boolean hasLastingChangeAfter(long index) {
+        return hotFiles.hasLastingChangeAfter(index);
+    }
+
     public FlushStatus status() {
         synchronized (lock) {
             long appliedIndex = tree().appliedIndex();

@@ -224,7 +224,12 @@ final class NodeStorage extends NodePart {
                         Clock.systemUTC(),
                         System::nanoTime,
                         index -> engine.ordering().keptFrom(index));
-        view = new ViewKeeper(config.data(), journal, () -> tree().appliedIndex());
+        view =
+                new ViewKeeper(
+                        config.data(),
+                        journal,
+                        () -> tree().appliedIndex(),
+                        materializer::hasLastingChangeAfter);
     }
 
     /** Writes files again that are deleted while the node runs. */

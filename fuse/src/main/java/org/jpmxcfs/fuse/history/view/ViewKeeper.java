@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.status.ViewProgress;
@@ -32,6 +33,12 @@ public final class ViewKeeper implements AutoCloseable {
 
     /** The rest after a round that left the view as it was. A reader ends it. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * How long locks and the status of HA services stay unread unless a reader asks. Each reading
+     * changes the access time of the segment, for which ext4 writes 12 KB.
+     */
+    private static final long EPHEMERAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long LAG_NANOS_MAX = TimeUnit.MINUTES.toNanos(30);
@@ -62,6 +69,7 @@ public final class ViewKeeper implements AutoCloseable {
     private final DataDirectory data;
     private final ChronicleJournal journal;
     private final LongSupplier appliedIndex;
+    private final LongPredicate hasLastingChangeAfter;
     private final long freeHeapBytes;
     private final ViewUpdater updater;
     private final ViewProcess process;
@@ -77,21 +85,33 @@ public final class ViewKeeper implements AutoCloseable {
     private volatile Round newest = new Round(0, 0, 0, "");
     private volatile long currentNanos = System.nanoTime(); // when it last reached the end
 
-    /** All entries up to {@code appliedIndex} are final. */
-    public ViewKeeper(DataDirectory data, ChronicleJournal journal, LongSupplier appliedIndex) {
-        this(data, journal, appliedIndex, FREE_HEAP_BYTES);
+    /**
+     * A keeper that is not started yet.
+     *
+     * @param appliedIndex all entries up to it are final
+     * @param hasLastingChangeAfter whether more than locks and the status of HA services has
+     *     changed after an entry
+     */
+    public ViewKeeper(
+            DataDirectory data,
+            ChronicleJournal journal,
+            LongSupplier appliedIndex,
+            LongPredicate hasLastingChangeAfter) {
+        this(data, journal, appliedIndex, hasLastingChangeAfter, FREE_HEAP_BYTES);
     }
 
     ViewKeeper(
             DataDirectory data,
             ChronicleJournal journal,
             LongSupplier appliedIndex,
+            LongPredicate hasLastingChangeAfter,
             long freeHeapBytes) {
         this.freeHeapBytes = freeHeapBytes;
         this.process = new ViewProcess(data);
         this.data = data;
         this.journal = journal;
         this.appliedIndex = appliedIndex;
+        this.hasLastingChangeAfter = hasLastingChangeAfter;
         this.updater = new ViewUpdater(data, data.view());
     }
 
@@ -131,6 +151,11 @@ public final class ViewKeeper implements AutoCloseable {
                         appliedIndex.getAsLong() - newest.index());
     }
 
+    /** Does what is due, in the calling thread; for a keeper that is not started. */
+    void attempt() {
+        task.attempt();
+    }
+
     private long advance() throws IOException {
         long question = questions.get();
         boolean isAwaited = question > newest.question();
@@ -140,6 +165,9 @@ public final class ViewKeeper implements AutoCloseable {
         ViewProgress progress;
         try {
             requireSpace();
+            if (!isAwaited && mayWait()) {
+                return QUIET_NANOS;
+            }
             try {
                 progress = runRound();
             } catch (IOException | RuntimeException outdated) {
@@ -161,6 +189,12 @@ public final class ViewKeeper implements AutoCloseable {
         currentNanos = System.nanoTime();
         boolean isQuiet = newest.storedIndex() == storedBefore;
         return Math.max(isQuiet ? QUIET_NANOS : LOOK_NANOS, restNanos);
+    }
+
+    private boolean mayWait() {
+        return newest.failure().isEmpty()
+                && System.nanoTime() - currentNanos < EPHEMERAL_NANOS
+                && !hasLastingChangeAfter.test(newest.index());
     }
 
     @SuppressWarnings("try") // the budget limits its thread

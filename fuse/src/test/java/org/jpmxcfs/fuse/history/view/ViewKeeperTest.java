@@ -38,6 +38,7 @@ class ViewKeeperTest {
 
     private ClusterStory story;
     private ViewKeeper keeper;
+    private volatile long lastingIndex;
 
     @BeforeEach
     void start() throws IOException {
@@ -49,13 +50,17 @@ class ViewKeeperTest {
     }
 
     private void startKeeper() {
-        keeper =
-                new ViewKeeper(
-                        story.data,
-                        story.journal,
-                        story::lastIndex,
-                        isHeapShort ? Long.MAX_VALUE : 0);
+        keeper = newKeeper();
         keeper.start();
+    }
+
+    private ViewKeeper newKeeper() {
+        return new ViewKeeper(
+                story.data,
+                story.journal,
+                story::lastIndex,
+                index -> lastingIndex > index,
+                isHeapShort ? Long.MAX_VALUE : 0);
     }
 
     @AfterEach
@@ -76,6 +81,20 @@ class ViewKeeperTest {
 
         assertEquals(List.of(CREATED), told());
         assertArrayEquals(before, Files.readAllBytes(log));
+    }
+
+    @Test
+    void shouldReadWithoutAReaderOnlyAfterALastingChange() throws IOException {
+        keeper.close();
+        keeper = newKeeper();
+        FileTree.delete(story.data.view().getParent());
+
+        keeper.attempt();
+        assertFalse(Files.exists(story.data.view()));
+
+        lastingIndex = story.lastIndex();
+        keeper.attempt();
+        assertTrue(Files.exists(story.data.view()));
     }
 
     @Test
