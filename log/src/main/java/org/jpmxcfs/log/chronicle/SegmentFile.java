@@ -93,13 +93,22 @@ final class SegmentFile {
     long allocate(long filledTo, long needed, long ahead) throws IOException {
         long from = allocatedTo;
         try {
-            allocate(path, channel, from, filledTo, needed + ahead);
-            allocatedTo = needed + ahead;
+            allocatePages(filledTo, needed + ahead);
         } catch (IOException noSpaceAhead) {
-            allocate(path, channel, from, filledTo, needed);
-            allocatedTo = needed;
+            allocatePages(filledTo, needed);
         }
         return allocatedTo - from;
+    }
+
+    /** A store needs all blocks of its page, and on arm64 a page may have sixteen. */
+    private void allocatePages(long filledTo, long to) throws IOException {
+        long end = wholePages(to);
+        allocate(path, channel, allocatedTo, filledTo, end);
+        allocatedTo = end;
+    }
+
+    private static long wholePages(long bytes) {
+        return (bytes + OS.pageSize() - 1) / OS.pageSize() * OS.pageSize();
     }
 
     /** Allocates the bytes from {@code from} to {@code to} of any file, which are unused so far. */
@@ -197,7 +206,7 @@ final class SegmentFile {
         // XFS that shuts down during a sync may report success: what was to be logged counts as
         // written once it is given up. From then on it refuses every call.
         channel.size();
-        return (position - from + OS.pageSize() - 1) / OS.pageSize() * OS.pageSize();
+        return wholePages(position - from);
     }
 
     // --- deleted files --------------------------------------------------------------------------

@@ -16,13 +16,14 @@ import java.nio.file.attribute.FileTime;
 import java.util.concurrent.TimeUnit;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.bytes.MappedBytes;
+import net.openhft.chronicle.core.OS;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MappedPagesTest {
-    private static final int PAGE_BYTES = 4096;
+    private static final int PAGE_BYTES = OS.pageSize();
     private static final int PAGES = 16;
     private static final int CHUNK_BYTES = 4 << 20;
     private static final int RELEASED_BYTES = 16 << 20;
