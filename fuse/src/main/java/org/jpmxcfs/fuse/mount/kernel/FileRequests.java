@@ -15,8 +15,7 @@ final class FileRequests {
     private static final int O_APPEND = 02000;
     private static final int O_EXCL = 0200;
     private static final int O_TRUNC = 01000;
-    private static final int PAGE_BYTES = 4096;
-    private static final int PAGE_MASK = PAGE_BYTES - 1;
+    private static final int PAGE_MASK = NativeBuffer.PAGE_BYTES - 1;
 
     private final TreeOperations operations;
     private final KernelCache cache;

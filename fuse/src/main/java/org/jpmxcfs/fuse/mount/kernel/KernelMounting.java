@@ -185,7 +185,7 @@ public record KernelMounting(
                 // A new epoch does not invalidate names from a listing that is being read.
                 agreed = agreed.withoutStatusInListings();
             }
-            agreed.put(context.reply);
+            agreed.put(context.reply, NativeBuffer.PAGE_BYTES);
             device.send(context.out, context.reply.finish(request.unique()));
             return agreed;
         }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import com.kenai.jffi.MemoryIO;
+import com.kenai.jffi.PageManager;
 import java.nio.ByteBuffer;
 
 /**
@@ -8,6 +9,9 @@ import java.nio.ByteBuffer;
  * cleared, so pages that are never used take no memory.
  */
 record NativeBuffer(long address, int size) {
+    /** The size of a page: 4 KiB on amd64; 4, 16 or 64 KiB on arm64. */
+    static final int PAGE_BYTES = (int) PageManager.getInstance().pageSize();
+
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
 
     /** Allocates {@code size} bytes. */

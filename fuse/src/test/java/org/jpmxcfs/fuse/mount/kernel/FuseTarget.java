@@ -97,7 +97,7 @@ public final class FuseTarget implements FuzzTarget {
             }
         }
         if (isRequest && request.opcode() == Opcode.INIT) {
-            Negotiation.with(request).put(new Reply(ByteBuffer.allocate(1 << 10), 0));
+            Negotiation.with(request).put(new Reply(ByteBuffer.allocate(1 << 10), 0), 4096);
         }
         return isRequest;
     }

@@ -21,7 +21,6 @@ public record Negotiation(int minor, long flags) {
     /** The largest write, in bytes. */
     public static final int WRITE_BYTES_MAX = 1 << 20;
 
-    private static final int PAGE_BYTES = 4096;
     private static final int READAHEAD_BYTES_MAX = 1 << 17;
     private static final int BACKGROUND_MAX = 64;
 
@@ -87,13 +86,17 @@ public record Negotiation(int minor, long flags) {
         return new Negotiation(minor, flags & ~(READDIRPLUS | READDIRPLUS_AUTO));
     }
 
-    /** Writes the answer to INIT. */
-    public void put(Reply reply) {
+    /**
+     * Writes the answer to INIT.
+     *
+     * @param pageBytes size of the kernel's pages, in which it counts the largest read
+     */
+    public void put(Reply reply, int pageBytes) {
         ByteBuffer bytes = reply.bytes();
         bytes.putInt(MAJOR).putInt(minor).putInt(READAHEAD_BYTES_MAX).putInt((int) flags);
         bytes.putShort((short) BACKGROUND_MAX).putShort((short) (BACKGROUND_MAX * 3 / 4));
         bytes.putInt(WRITE_BYTES_MAX).putInt(1); // timestamps have a granularity of 1 ns
-        bytes.putShort((short) (WRITE_BYTES_MAX / PAGE_BYTES)).putShort((short) 0);
+        bytes.putShort((short) (WRITE_BYTES_MAX / pageBytes)).putShort((short) 0);
         bytes.putInt((int) (flags >>> 32)).putInt(0); // no file systems below this one
         bytes.putShort((short) ANSWER_SECONDS_MAX); // ignored without the flag
         reply.fill(22);

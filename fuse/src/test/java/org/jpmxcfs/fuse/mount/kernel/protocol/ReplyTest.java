@@ -10,6 +10,8 @@ import org.jpmxcfs.fuse.mount.ops.DirectoryEntry;
 import org.jpmxcfs.fuse.mount.ops.FileStatus;
 import org.jpmxcfs.fuse.mount.ops.TreeUsage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers have the sizes and places that {@code linux/fuse.h} gives their fields. */
 class ReplyTest {
@@ -61,8 +63,21 @@ class ReplyTest {
         reply.putNoEntry();
         assertEquals(16 + 128, reply.finish(1));
         reply.begin();
-        new Negotiation(45, 0).put(reply);
+        new Negotiation(45, 0).put(reply, 4096);
         assertEquals(16 + 64, reply.finish(1));
+    }
+
+    /** The kernel would take an answer that is cut to the buffer for the end of a read. */
+    @ParameterizedTest
+    @ValueSource(ints = {4 << 10, 16 << 10, 64 << 10})
+    void shouldLimitReadsToTheSameSizeWithPagesOfEachSize(int pageBytes) {
+        // when
+        reply.begin();
+        new Negotiation(45, 0).put(reply, pageBytes);
+
+        // then
+        int pagesMax = bytes.getShort(16 + 28); // max_pages in struct fuse_init_out
+        assertEquals(Negotiation.WRITE_BYTES_MAX, pagesMax * pageBytes);
     }
 
     @Test
