@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Platform;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.function.Executable;
 
 /**
@@ -12,8 +11,10 @@ import org.junit.jupiter.api.function.Executable;
  * the thread that makes them, unlike the functions of the C library.
  */
 public final class AsUser {
-    private static final int SETRESUID = 117; // of x86-64
-    private static final int SETRESGID = 119;
+    private static final boolean IS_AMD64 =
+            Platform.getNativePlatform().getCPU() == Platform.CPU.X86_64;
+    private static final int SETRESUID = IS_AMD64 ? 117 : 147; // else that of arm64
+    private static final int SETRESGID = IS_AMD64 ? 119 : 149;
 
     private AsUser() {}
 
@@ -25,7 +26,6 @@ public final class AsUser {
 
     /** Runs {@code code} on a thread of this user and group, and throws what it throws. */
     public static void run(int uid, int gid, Executable code) throws Exception {
-        Assumptions.assumeTrue(Platform.getNativePlatform().getCPU() == Platform.CPU.X86_64);
         SystemCalls calls =
                 LibraryLoader.create(SystemCalls.class).failImmediately().load("libc.so.6");
         CompletableFuture<Void> done = new CompletableFuture<>();
