@@ -162,7 +162,12 @@ public final class ChronicleJournal implements Journal {
     public JournalStat stat() {
         SegmentFile newest = writer.file();
         long newestBytes = newest == null ? 0 : newest.allocatedTo();
-        return JournalStat.of(config.directory(), segments.segments(), newestBytes, lastIndex);
+        return JournalStat.of(
+                config.directory(),
+                segments.segments(),
+                segments::compressedBytes,
+                newestBytes,
+                lastIndex);
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.jpmxcfs.log.chronicle;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Size and reach of a journal; if it is empty, {@code firstIndex} is {@code lastIndex + 1}. */
 public record JournalStat(
@@ -10,7 +11,13 @@ public record JournalStat(
     /** One file, with its first entry and the writer's time when it began. */
     public record SegmentStat(Path file, long firstIndex, long startedMillis, long diskBytes) {}
 
-    static JournalStat of(Path directory, SegmentTable table, long newestBytes, long lastIndex) {
+    /** {@code compressed} gives the size of a segment's compressed file, or 0 if it has none. */
+    static JournalStat of(
+            Path directory,
+            SegmentTable table,
+            ToLongFunction<Segment> compressed,
+            long newestBytes,
+            long lastIndex) {
         List<SegmentStat> segments = new ArrayList<>();
         for (int i = 0; i < table.all().size(); i++) {
             Segment segment = table.all().get(i);
@@ -18,7 +25,7 @@ public record JournalStat(
             // Chronicle may have made the file larger than necessary: the next segment records
             // what was used.
             long bytes = isNewest ? newestBytes : table.all().get(i + 1).start().previousBytes();
-            long compressedBytes = JournalDirectory.compressedFile(segment.file()).length();
+            long compressedBytes = compressed.applyAsLong(segment);
             segments.add(
                     new SegmentStat(
                             compressedBytes > 0

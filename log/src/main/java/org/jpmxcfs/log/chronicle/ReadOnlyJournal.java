@@ -171,7 +171,9 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
     /** A cursor that follows the writer: after the end, it continues once an entry was appended. */
     @Override
     public JournalReader reader(long fromIndex, RecordPosition near) throws JournalException {
-        if (fromIndex < firstIndex()) {
+        // Listing the segments takes milliseconds, and the reader does it when it needs a new one.
+        boolean isKnown = near != null && segments.holds(fromIndex, near);
+        if (!isKnown && fromIndex < firstIndex()) {
             throw new IllegalArgumentException(
                     "no entry " + fromIndex + "; the journal begins at " + firstIndex());
         }
@@ -185,7 +187,12 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
 
     public JournalStat stat() throws JournalException {
         long last = lastIndex();
-        return JournalStat.of(directory, segments, newestBytes, last);
+        return JournalStat.of(directory, segments, Segment::compressedBytes, newestBytes, last);
+    }
+
+    /** Lets the writer delete segments from now on. Reading an entry of those then fails. */
+    public void unlock() {
+        lock.close();
     }
 
     @Override

@@ -7,6 +7,11 @@ import org.jpmxcfs.log.JournalException.Reason;
 
 /** One file of the journal, with Chronicle's number for it. */
 record Segment(Path file, int cycle, SegmentStart start) {
+    /** The size of its compressed file; 0 if it has none. */
+    long compressedBytes() {
+        return JournalDirectory.compressedFile(file).length();
+    }
+
     boolean exists() {
         return Files.exists(file) || JournalDirectory.isCompressed(file);
     }

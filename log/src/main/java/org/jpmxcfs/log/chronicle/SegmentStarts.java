@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first records of compressed segments, together in one file. Without it, a start after a year
- * would open each of hundreds of segments several times.
+ * The first records of compressed segments, together in one file. Without it, a start after a year,
+ * and each command that reads the history, would open each of hundreds of segments.
  *
  * <p>The file may be missing, old or damaged: a record is used only if it is intact, and if the
  * file of its segment still has the same size and time.
@@ -31,7 +31,8 @@ final class SegmentStarts {
     private static final int RECORD_BYTES_MAX = 512;
     private static final int HEADER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
 
-    private static final int MISSING_MAX = 16;
+    /** Segments that the file may lack before it is written again. */
+    static final int MISSING_MAX = 16;
 
     private final Map<Integer, Known> byCycle = new HashMap<>();
     private final Set<Integer> used = new HashSet<>(); // cycles of the valid records
@@ -94,11 +95,20 @@ final class SegmentStarts {
 
     /** Writes the file again if it lacked more than a few of these segments. */
     void update(Path directory, List<Segment> segments) {
-        List<Segment> compressed =
-                segments.stream().filter(s -> JournalDirectory.isCompressed(s.file())).toList();
-        if (compressed.stream().filter(s -> !used.contains(s.cycle())).count() <= MISSING_MAX) {
-            return;
+        if (compressed(segments).stream().filter(s -> !used.contains(s.cycle())).count()
+                > MISSING_MAX) {
+            write(directory, segments);
         }
+    }
+
+    private static List<Segment> compressed(List<Segment> segments) {
+        return segments.stream().filter(s -> JournalDirectory.isCompressed(s.file())).toList();
+    }
+
+    /** Writes the file for those of these segments that are compressed. */
+    static void write(Path directory, List<Segment> segments) {
+        List<Segment> compressed = compressed(segments);
+        RecordCodec codec = new RecordCodec();
         ByteBuffer all =
                 ByteBuffer.allocate(compressed.size() * (HEADER_BYTES + RECORD_BYTES_MAX))
                         .order(ByteOrder.LITTLE_ENDIAN);

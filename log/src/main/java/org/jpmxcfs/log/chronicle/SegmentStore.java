@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -42,7 +43,10 @@ final class SegmentStore implements SegmentReader.Source {
     private final TreeMap<Long, RecordPosition> ends = new TreeMap<>();
     private final Object files = new Object(); // held while old files are replaced or deleted
     private final Object compressing = new Object(); // held while a segment is written again
+    // Sizes of compressed files, by the number of the segment. Each status adds them up.
+    private final Map<Long, Long> compressedSizes = new ConcurrentHashMap<>();
     private volatile SegmentTable table;
+    private int unlistedCount; // files written since SegmentStarts; guarded by compressing
     private long compressedNumber; // up to this segment there is nothing left to compress
 
     SegmentStore(Path directory, SegmentTable table, LongSupplier lastIndex) {
@@ -114,6 +118,7 @@ final class SegmentStore implements SegmentReader.Source {
             }
             for (Segment segment : old.all()) {
                 if (!isKnown(segment)) {
+                    compressedSizes.remove(segment.start().number());
                     Files.deleteIfExists(segment.file());
                     Files.deleteIfExists(JournalDirectory.compressed(segment.file()));
                 }
@@ -140,6 +145,18 @@ final class SegmentStore implements SegmentReader.Source {
     }
 
     // --- compressing ----------------------------------------------------------------------------
+
+    /** As {@link Segment#compressedBytes}, but asks the file system once for each file. */
+    long compressedBytes(Segment segment) {
+        Long bytes =
+                compressedSizes.computeIfAbsent(
+                        segment.start().number(),
+                        number -> {
+                            long found = segment.compressedBytes();
+                            return found == 0 ? null : found;
+                        });
+        return bytes == null ? 0 : bytes;
+    }
 
     /** Compresses the oldest closed segment, unless it has the last entry: that is read most. */
     boolean compressNext(LongPredicate pace) throws JournalException {
@@ -269,8 +286,13 @@ final class SegmentStore implements SegmentReader.Source {
                     return false; // dropped meanwhile
                 }
                 DurableFiles.move(file, JournalDirectory.compressed(segment.file()));
-                return true;
+                compressedSizes.remove(segment.start().number());
             }
+            if (++unlistedCount > SegmentStarts.MISSING_MAX) {
+                SegmentStarts.write(directory, table.all());
+                unlistedCount = 0;
+            }
+            return true;
         } finally {
             Files.deleteIfExists(file);
         }

@@ -38,6 +38,23 @@ class SegmentStartsTest {
     }
 
     @Test
+    void shouldListSegmentsAsTheyAreCompressed() throws Exception {
+        // given a journal that stays open, and a segment that cannot be read
+        try (ChronicleJournal journal = open(0)) {
+            writeCompressed(journal);
+            Path segment = JournalDirectory.compressed(JournalDirectory.list(directory).get(3));
+            FileTime time = Files.getLastModifiedTime(segment);
+            Files.write(segment, new byte[(int) Files.size(segment)]);
+            Files.setLastModifiedTime(segment, time);
+
+            // when, then
+            try (ReadOnlyJournal reader = ReadOnlyJournal.open(directory)) {
+                assertEquals(journal.stat().segments().size(), reader.stat().segments().size());
+            }
+        }
+    }
+
+    @Test
     void shouldReadASegmentThatHasChanged() throws Exception {
         // given
         long last = write();
@@ -74,16 +91,20 @@ class SegmentStartsTest {
         return ChronicleJournal.open(config().withCoveredIndex(coveredIndex), clock);
     }
 
+    private void writeCompressed(ChronicleJournal journal) throws IOException {
+        for (int i = 0; i < SEGMENTS; i++) {
+            Samples.append(journal, 5);
+            clock.advance(60_000);
+            journal.endSegment();
+        }
+        Samples.append(journal, 1);
+        while (journal.compressNext(nanos -> true)) {}
+    }
+
     /** Writes compressed segments, and opens the journal once more. Returns the last entry. */
     private long write() throws IOException {
         try (ChronicleJournal journal = open(0)) {
-            for (int i = 0; i < SEGMENTS; i++) {
-                Samples.append(journal, 5);
-                clock.advance(60_000);
-                journal.endSegment();
-            }
-            Samples.append(journal, 1);
-            while (journal.compressNext(nanos -> true)) {}
+            writeCompressed(journal);
         }
         try (ChronicleJournal journal = open(0)) {
             return journal.lastIndex();
