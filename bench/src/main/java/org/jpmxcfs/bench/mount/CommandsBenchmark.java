@@ -37,6 +37,8 @@ public final class CommandsBenchmark implements Callable<Integer> {
     /** Java ends at once with this option, which shows whether the daemon has run a command. */
     private static final String NO_JAVA = "JPMXCFS_JAVA_OPTS=-XX:+NoSuchOption";
 
+    private static final String IN_JAVA = "JPMXCFS_IN_JAVA=1";
+
     @Option(names = "--count", description = "Runs of each command, after as many (default: 20).")
     private int count = 20;
 
@@ -51,8 +53,9 @@ public final class CommandsBenchmark implements Callable<Integer> {
     @Mixin private BuiltProgram program;
     @Mixin private Table table;
 
-    /** A daemon, and the command that runs a program on its machine. */
-    private record Subject(String name, ProcessHandle daemon, List<String> entering, Path point) {}
+    /** A daemon, the command that runs a program on its machine, and a moment of its history. */
+    private record Subject(
+            String name, ProcessHandle daemon, List<String> entering, Path point, String moment) {}
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new CommandsBenchmark()).execute(args));
@@ -61,7 +64,7 @@ public final class CommandsBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         table.line(
-                "%-10s %-8s %8s %10s %12s %10s %10s",
+                "%-10s %-14s %8s %10s %12s %10s %10s",
                 "ms", "command", "first", "median", "daemon's CPU", "in daemon", "in Java");
         measureNode("node", 0);
         measureObserver();
@@ -76,12 +79,17 @@ public final class CommandsBenchmark implements Callable<Integer> {
             if (historyEntries > 0) {
                 String data = scratch.directory().resolve("data").toString();
                 new CommandLine(new LongHistory())
-                        .execute(data, "--entries=" + historyEntries, "--guests=" + guests);
+                        .execute(
+                                data,
+                                "--entries=" + historyEntries,
+                                "--guests=" + guests,
+                                "--settings");
             }
             try (Daemon daemon = program.start(scratch.directory(), List.of())) {
                 Path point = daemon.mountPoint();
                 writeVersions(point);
-                measure(new Subject(name, daemon.process().toHandle(), List.of(), point));
+                String moment = historyEntries > 0 ? "-100d" : "now";
+                measure(new Subject(name, daemon.process().toHandle(), List.of(), point, moment));
             }
         }
     }
@@ -107,7 +115,8 @@ public final class CommandsBenchmark implements Callable<Integer> {
                                 "observer",
                                 observer.toHandle(),
                                 peer.entering(),
-                                Path.of("/etc/pve")));
+                                Path.of("/etc/pve"),
+                                "now"));
             } finally {
                 observer.destroy();
                 observer.waitFor();
@@ -123,12 +132,14 @@ public final class CommandsBenchmark implements Callable<Integer> {
     }
 
     private void measure(Subject subject) throws Exception {
-        Polling.await(IDLE_WITHIN, () -> isIdle(subject.daemon())); // it indexes the history
         String file = subject.point().resolve(FILE).toString();
-        measure(subject, "history", file);
-        measure(subject, "diff", file);
-        measure(subject, "show", file, "--at=-0s");
-        measure(subject, "health", subject.point().toString());
+        time(subject, IN_JAVA, 1, "history", file); // it waits for the view
+        Polling.await(IDLE_WITHIN, () -> isIdle(subject.daemon())); // it indexes and compresses
+        measure(subject, "history", "history", file);
+        measure(subject, "history -n 10", "history", file, "-n", "10");
+        measure(subject, "diff", "diff", file);
+        measure(subject, "show", "show", file, "--at=" + subject.moment());
+        measure(subject, "health", "health", subject.point().toString());
     }
 
     private static boolean isIdle(ProcessHandle daemon) throws InterruptedException {
@@ -137,17 +148,17 @@ public final class CommandsBenchmark implements Callable<Integer> {
         return processorTime(daemon).minus(before).compareTo(IDLE_SECOND_TAKES) < 0;
     }
 
-    private void measure(Subject subject, String... words) throws Exception {
+    private void measure(Subject subject, String label, String... words) throws Exception {
         double first = time(subject, "JPMXCFS_IN_JAVA=", 1, words).medianMillis();
         time(subject, NO_JAVA, count, words);
         Duration before = processorTime(subject.daemon());
         Runs warm = time(subject, NO_JAVA, count, words);
         Duration used = processorTime(subject.daemon()).minus(before);
-        Runs inJava = time(subject, "JPMXCFS_IN_JAVA=1", RUNS_IN_JAVA, words);
+        Runs inJava = time(subject, IN_JAVA, RUNS_IN_JAVA, words);
         table.line(
-                "%-10s %-8s %8.0f %10.1f %12.1f %10s %10.0f",
+                "%-10s %-14s %8.0f %10.1f %12.1f %10s %10.0f",
                 subject.name(),
-                words[0],
+                label,
                 first,
                 warm.medianMillis(),
                 (double) used.toMillis() / count,

@@ -14,11 +14,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.files.Printable;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.PastFiles;
+import org.jpmxcfs.materializer.history.PastNode;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Selection;
@@ -82,20 +85,29 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
                 from.isPresent()
                         ? from.get().index(timeline)
                         : Math.max(
-                                timeline.baseIndex(), newestEdit(past, path, last, isWanted) - 1);
+                                timeline.baseIndex(),
+                                newestEdit(past, path, last, isWanted, progress) - 1);
         requireOrder(first, last);
-        try (PastState earlier = past.at(first, progress);
-                PastState later = past.at(last, progress)) {
-            Files before = files(earlier, path, isWanted);
-            Files after = files(later, path, isWanted);
-            if (earlier.tree().find(path) == null && later.tree().find(path) == null) {
-                requireKnown(past, path);
-            }
-            Comparison comparison =
-                    new Comparison(first, last, new ArrayList<>(), new ArrayList<>());
-            comparison.add(before, after, bytesMax);
+        PastFiles pastFiles = new PastFiles(timeline, progress);
+        Optional<PastNode> before = pastFiles.underAnyName(path, first);
+        Optional<PastNode> after = pastFiles.underAnyName(path, last);
+        if (Stream.of(before, after).flatMap(Optional::stream).noneMatch(isAt(path))) {
+            requireKnown(past, path);
+        }
+        Comparison comparison = new Comparison(first, last, new ArrayList<>(), new ArrayList<>());
+        if (Stream.of(before, after).flatMap(Optional::stream).noneMatch(PastNode::isDirectory)) {
+            comparison.addFile(path, before, after, isWanted, bytesMax);
             return comparison;
         }
+        try (PastState earlier = past.at(first, progress);
+                PastState later = past.at(last, progress)) {
+            comparison.add(files(earlier, path, isWanted), files(later, path, isWanted), bytesMax);
+            return comparison;
+        }
+    }
+
+    private static Predicate<PastNode> isAt(String path) {
+        return node -> node.path().equals(path);
     }
 
     /** Files in which a guest that has migrated is one file, and not a deleted and a new one. */
@@ -134,35 +146,37 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
     }
 
     private static void requireKnown(OpenPast past, String path) throws IOException {
-        try (LiveHistory history = past.live(ProgressListener.NONE)) {
-            if (!history.knows(path)) {
-                throw new UserException(
-                        Printable.path(path)
-                                + ": there never was such a file or directory, as far as the journal reaches; see what there is with 'jpmxcfs history .'");
-            }
+        LiveHistory history = past.history(ProgressListener.NONE);
+        if (!history.knows(path)) {
+            throw new UserException(
+                    Printable.path(path)
+                            + ": there never was such a file or directory, as far as the journal reaches; see what there is with 'jpmxcfs history .'");
         }
     }
 
     /** The first entry of the newest edit: of a series of changes without a pause. */
     private static long newestEdit(
-            OpenPast past, String path, long last, Predicate<String> isWanted) throws IOException {
+            OpenPast past,
+            String path,
+            long last,
+            Predicate<String> isWanted,
+            ProgressListener progress)
+            throws IOException {
         Selection wanted = new Selection(by -> true, isWanted);
-        try (LiveHistory history = past.live(ProgressListener.NONE)) {
-            for (int max = CHANGES_MIN; ; max *= CHANGES_FACTOR) {
-                List<PathChange> changes = history.changesOf(path, last + 1, max, wanted);
-                int start = Math.max(0, changes.size() - 1);
-                while (start > 0
-                        && EditGrouping.isTogether(
-                                changes.get(start - 1).timeMillis(),
-                                changes.get(start).timeMillis())) {
-                    start--;
-                }
-                if (start > 0 || changes.size() < max) {
-                    return changes.subList(start, changes.size()).stream()
-                            .mapToLong(PathChange::firstIndex)
-                            .min()
-                            .orElse(last + 1);
-                }
+        LiveHistory history = past.history(progress);
+        for (int max = CHANGES_MIN; ; max *= CHANGES_FACTOR) {
+            List<PathChange> changes = history.changesOf(path, last + 1, max, wanted);
+            int start = Math.max(0, changes.size() - 1);
+            while (start > 0
+                    && EditGrouping.isTogether(
+                            changes.get(start - 1).timeMillis(), changes.get(start).timeMillis())) {
+                start--;
+            }
+            if (start > 0 || changes.size() < max) {
+                return changes.subList(start, changes.size()).stream()
+                        .mapToLong(PathChange::firstIndex)
+                        .min()
+                        .orElse(last + 1);
             }
         }
     }
@@ -179,6 +193,27 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
             files.add(root, entry, isWanted);
         }
         return files;
+    }
+
+    private void addFile(
+            String path,
+            Optional<PastNode> before,
+            Optional<PastNode> after,
+            Predicate<String> isWanted,
+            long bytesMax) {
+        Predicate<PastNode> isShown = file -> isWanted.test(file.path());
+        byte[] old = before.filter(isShown).flatMap(PastNode::content).orElse(null);
+        byte[] now = after.filter(isShown).flatMap(PastNode::content).orElse(null);
+        if (Arrays.equals(old, now)) {
+            return;
+        }
+        String pathAfter = after.map(PastNode::path).orElse(path);
+        if ((old == null ? 0 : old.length) + (now == null ? 0 : now.length) > bytesMax) {
+            further.add(pathAfter);
+        } else {
+            String pathBefore = before.map(PastNode::path).orElse(path);
+            files.add(new FileDifference(pathBefore, old, pathAfter, now));
+        }
     }
 
     private void add(Files before, Files after, long bytesMax) {

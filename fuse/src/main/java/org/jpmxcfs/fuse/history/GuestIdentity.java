@@ -11,6 +11,8 @@ import org.jpmxcfs.fuse.proxmox.reversal.GuestSettings;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.PastFiles;
+import org.jpmxcfs.materializer.history.PastNode;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Selection;
@@ -89,10 +91,9 @@ public final class GuestIdentity {
         if (change.takeover() != null) {
             return Optional.empty();
         }
-        try (PastState state = new PastState(timeline, timeline.at(entry, ProgressListener.NONE))) {
-            return GuestSettings.read(
-                    GuestPath.parse(change.place()), state.content(change.place()));
-        }
+        Optional<PastNode> file =
+                new PastFiles(timeline, ProgressListener.NONE).at(change.place(), entry);
+        return GuestSettings.read(GuestPath.parse(change.place()), file.flatMap(PastNode::content));
     }
 
     private List<PathChange> later() throws IOException {
@@ -113,21 +114,20 @@ public final class GuestIdentity {
         // A save is one change only together with the steps of its temporary file.
         Selection files =
                 new Selection(by -> true, path -> isFile.test(AtomicWrites.targetOf(path)));
-        try (LiveHistory history = LiveHistory.open(timeline, last, ProgressListener.NONE)) {
-            history.forEach(
-                    "nodes",
-                    index,
-                    last,
-                    files,
-                    change -> {
-                        if (change.index() > index
-                                && (change.takeover() != null || isFile.test(change.place()))
-                                && isWanted.test(change)) {
-                            found.add(change);
-                        }
-                        return true;
-                    });
-        }
+        LiveHistory history = timeline.history(ProgressListener.NONE);
+        history.forEach(
+                "nodes",
+                index,
+                last,
+                files,
+                change -> {
+                    if (change.index() > index
+                            && (change.takeover() != null || isFile.test(change.place()))
+                            && isWanted.test(change)) {
+                        found.add(change);
+                    }
+                    return true;
+                });
         return found;
     }
 

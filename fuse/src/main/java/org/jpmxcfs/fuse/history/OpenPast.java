@@ -27,6 +27,11 @@ import org.jpmxcfs.transport.raft.node.MarkFile;
 public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements AutoCloseable {
     private static final Duration RECORDED_WITHIN = Duration.ofSeconds(1);
 
+    @FunctionalInterface
+    public interface Query<T> {
+        T of(OpenPast past) throws IOException;
+    }
+
     /** Opens the history up to the present. */
     public static OpenPast of(DataDirectory data) throws IOException {
         return of(data, journal -> finalEntries(journal, data));
@@ -90,14 +95,12 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
 
     /** All changes of a file, including its former names, or below a directory. */
     public List<PathChange> changesOf(String path) throws IOException {
-        try (LiveHistory history = live(ProgressListener.NONE)) {
-            return history.changesOf(path, Long.MAX_VALUE, Integer.MAX_VALUE);
-        }
+        return history(ProgressListener.NONE).changesOf(path, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 
-    /** The history for several queries. It must be closed before this. */
-    public LiveHistory live(ProgressListener progress) throws IOException {
-        return LiveHistory.open(timeline, timeline.lastIndex(), progress);
+    /** See {@link Timeline#history}. */
+    public LiveHistory history(ProgressListener progress) throws IOException {
+        return timeline.history(progress);
     }
 
     /** Plans to restore a path as of a moment. If exact, files that were created since then go. */

@@ -20,7 +20,6 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.log.util.WorkBudget;
-import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
@@ -44,12 +43,13 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
 
     /** The name in this state of a file that had this path before or has it later. */
     public String nameOf(String path) throws IOException {
-        return findName(path)
-                .orElseThrow(
-                        () ->
-                                new UserException(
-                                        "%s was not there after entry %s; 'jpmxcfs history PATH' shows when it was"
-                                                .formatted(Printable.path(path), index())));
+        return findName(path).orElseThrow(() -> notThere(path, index()));
+    }
+
+    public static UserException notThere(String path, long index) {
+        return new UserException(
+                "%s was not there after entry %s; 'jpmxcfs history PATH' shows when it was"
+                        .formatted(Printable.path(path), index));
     }
 
     /** As {@link #nameOf}; empty if it was not there. */
@@ -57,11 +57,8 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
         if (tree().find(path) != null) {
             return Optional.of(path);
         }
-        try (LiveHistory history =
-                LiveHistory.open(timeline, timeline.lastIndex(), ProgressListener.NONE)) {
-            String other = history.nameAt(path, index());
-            return tree().find(other) == null ? Optional.empty() : Optional.of(other);
-        }
+        String other = timeline.history(ProgressListener.NONE).nameAt(path, index());
+        return tree().find(other) == null ? Optional.empty() : Optional.of(other);
     }
 
     public Optional<byte[]> content(String path) {

@@ -209,9 +209,16 @@ public final class MountPoints {
 
     /** The mount of this program that a path lies in, if there is one. */
     public static Optional<Path> holding(Path path) {
-        for (Path at = path.toAbsolutePath().normalize(); at != null; at = at.getParent()) {
-            if (isMounted(at)) {
-                return Optional.of(at).filter(mount -> Files.exists(mount.resolve(STATUS_FILE)));
+        return above(path.toAbsolutePath().normalize())
+                .filter(mount -> Files.exists(mount.resolve(STATUS_FILE)));
+    }
+
+    /** The nearest mount point of FUSE that an absolute path is in or at, without asking it. */
+    public static Optional<Path> above(Path path) {
+        MountTable table = MountTable.read();
+        for (Path at = path; at != null && at.getNameCount() > 0; at = at.getParent()) {
+            if (table.at(at).filter(MountTable.Mounted::isFuse).isPresent()) {
+                return Optional.of(at);
             }
         }
         return Optional.empty();

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.data.files.SequencedFiles;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
+import org.jpmxcfs.fuse.history.KeptPast;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.baseline.BaselineMonitor;
 import org.jpmxcfs.fuse.history.mail.DailyMail;
@@ -74,6 +75,7 @@ final class NodeServices extends NodePart {
     private final Processes processes;
     private final FindingsFile findings;
     private final TrialWatch trials;
+    private final KeptPast past;
     private final Optional<BaselineMonitor> baseline;
     private final Optional<ChangeReporter> reporter;
     private final Optional<DailyMail> mail;
@@ -109,6 +111,9 @@ final class NodeServices extends NodePart {
                         engine,
                         engine.patientFiles(),
                         () -> OpenPast.upTo(config.data(), storage.tree().appliedIndex()));
+        past =
+                new KeptPast(
+                        config.data(), () -> storage.tree().appliedIndex(), KeptPast.USUAL_TIME);
         NodeConfig.Services wanted = config.services();
         baseline = wanted.baseline().map(path -> new BaselineMonitor(path, engine.files()));
         reporter =
@@ -143,7 +148,9 @@ final class NodeServices extends NodePart {
         boolean hasMount = config.mount().isPresent();
         handlers.answer(
                 Request.Run.class,
-                host.of(new NodeView(config.place(), hasMount, config.data(), tree, handlers)));
+                host.of(
+                        new NodeView(
+                                config.place(), hasMount, config.data(), tree, past, handlers)));
         handlers.answer(Request.CheckHealth.class, request -> health(tree));
         handlers.answer(Request.Status.class, request -> status());
         handlers.answer(Request.AllowLogin.class, this::allowLogin);
@@ -201,6 +208,7 @@ final class NodeServices extends NodePart {
         if (mount.isPresent()) {
             serveFiles(mount.get());
         }
+        started(past).start();
         started(control).start(mount.isPresent());
         // Work that reads the journal must not delay clients.
         reporter.ifPresent(ChangeReporter::start);

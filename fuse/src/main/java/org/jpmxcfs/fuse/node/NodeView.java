@@ -5,6 +5,7 @@ import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
+import org.jpmxcfs.fuse.history.KeptPast;
 
 /**
  * A node as a command inside its daemon sees it.
@@ -14,7 +15,12 @@ import org.jpmxcfs.fuse.data.files.SharedFiles;
  * @param files the tree, only for reading
  */
 public record NodeView(
-        Path place, boolean hasMount, DataDirectory data, SharedFiles files, Handlers handlers) {
+        Path place,
+        boolean hasMount,
+        DataDirectory data,
+        SharedFiles files,
+        KeptPast past,
+        Handlers handlers) {
     /** Makes the handler that runs commands in the daemon of a node. */
     @FunctionalInterface
     public interface Host {

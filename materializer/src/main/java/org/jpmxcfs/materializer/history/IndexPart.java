@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -34,9 +35,9 @@ import org.jpmxcfs.log.util.BinarySearch;
  *
  * <p>Before anything but the range, the times and the end is read, {@link #isIntact} must be true.
  *
- * <p>After the header follow the changes in their order, the authors, the numbers of those whose
- * changes are omitted, and the names with the changes of each. The last section locates the names
- * by number, then lists the numbers in alphabetical order.
+ * <p>After the header follow the {@link TimeSpan}, the changes in their order, the authors, the
+ * numbers of those whose changes are omitted, and the names with the changes of each. The last
+ * section locates the names by number, then lists the numbers in alphabetical order.
  *
  * <p>Files that services rewrite all the time make up nearly all changes of an idle cluster. A
  * stored part omits their changes; {@link HistoryIndex} reads the entries again if they are needed.
@@ -45,9 +46,10 @@ final class IndexPart {
     /** Stands for the journal in parts that are never stored. */
     private static final UUID IN_MEMORY = new UUID(0, 0);
 
-    static final RecordPosition UNKNOWN = new RecordPosition(0, 0);
+    private static final RecordPosition UNKNOWN = new RecordPosition(0, 0);
 
-    private static final int MAGIC = 0x3449_504a; // "JPI4"
+    private static final int MAGIC = 0x3549_504a; // "JPI5"
+    private static final int MAGIC_WITHOUT_TIMES = 0x3449_504a; // "JPI4": it has no TimeSpan
     private static final int JOURNAL_AT = 8; // after magic and checksum
     private static final int RANGE_AT = JOURNAL_AT + 2 * Long.BYTES;
     private static final int AUTHORS_AT = RANGE_AT + 7 * Long.BYTES;
@@ -120,7 +122,7 @@ final class IndexPart {
                 ByteBuffer rest = all.slice().order(ByteOrder.LITTLE_ENDIAN);
                 int length = rest.getInt(LENGTH_AT);
                 boolean isOurs =
-                        rest.getInt(0) == MAGIC
+                        (rest.getInt(0) == MAGIC || rest.getInt(0) == MAGIC_WITHOUT_TIMES)
                                 && rest.getLong(JOURNAL_AT) == journalId.getMostSignificantBits()
                                 && rest.getLong(JOURNAL_AT + Long.BYTES)
                                         == journalId.getLeastSignificantBits();
@@ -167,6 +169,15 @@ final class IndexPart {
     /** The latest request time of its entries, in milliseconds since 1970. */
     long newestMillis() {
         return bytes.getLong(RANGE_AT + 6 * Long.BYTES);
+    }
+
+    /** Empty for a part that an earlier version has written. */
+    Optional<TimeSpan> times() {
+        if (bytes.getInt(0) == MAGIC_WITHOUT_TIMES) {
+            return Optional.empty();
+        }
+        ByteBuffer in = bytes.duplicate().position(HEADER_BYTES);
+        return Optional.of(TimeSpan.read(in, oldestMillis(), newestMillis()));
     }
 
     /** The time to which those of the changes are relative. */
@@ -396,8 +407,7 @@ final class IndexPart {
         private final long firstIndex;
         private final List<LocatedChange> changes = new ArrayList<>();
         private final Set<String> directories = new HashSet<>(); // paths that were directories
-        private long oldestMillis = Long.MAX_VALUE;
-        private long newestMillis = Long.MIN_VALUE;
+        private final TimeSpan times = new TimeSpan();
         private int revision;
 
         Builder(long firstIndex) {
@@ -413,16 +423,18 @@ final class IndexPart {
             return changes.size();
         }
 
-        /** Applies the next entry and adds its change, if it makes one. */
+        /**
+         * Applies the next entry and adds its change, if it makes one. Its position may be null.
+         */
         void apply(Entry entry, RecordPosition place, Replayer replayer) throws IOException {
-            oldestMillis = Math.min(oldestMillis, entry.timeMillis());
-            newestMillis = Math.max(newestMillis, entry.timeMillis());
+            times.add(entry, place);
             LateAuthor.of(entry).ifPresent(this::name);
             PathChange change = replayer.change(entry);
             if (change == null) {
                 return;
             }
-            changes.add(new LocatedChange(change, place, isWhole(change, entry.mutation())));
+            RecordPosition at = place == null ? UNKNOWN : place;
+            changes.add(new LocatedChange(change, at, isWhole(change, entry.mutation())));
             revision++;
             if (replayer.isDirectoryChanged()) {
                 directories.add(change.path());
@@ -496,6 +508,7 @@ final class IndexPart {
         }
 
         IndexPart encode(Set<String> omitted, UUID journalId, long lastIndex, RecordPosition end) {
+            part.times.write(out);
             Set<Integer> omittedAuthors = new HashSet<>();
             for (LocatedChange located : part.changes) {
                 if (part.isOfOne(located.change(), omitted)) {
@@ -523,7 +536,9 @@ final class IndexPart {
             bytes.putLong(journalId.getLeastSignificantBits());
             bytes.putLong(part.firstIndex).putLong(lastIndex);
             bytes.putLong(end.segment()).putLong(end.offset());
-            bytes.putLong(part.oldestMillis).putLong(part.oldestMillis).putLong(part.newestMillis);
+            bytes.putLong(part.times.oldestMillis())
+                    .putLong(part.times.oldestMillis())
+                    .putLong(part.times.newestMillis());
             bytes.putInt(authorsAt).putInt(omittedAt).putInt(namesAt);
             bytes.putInt(places.length).putInt(length);
             bytes.put(out.toByteArray());
@@ -559,7 +574,7 @@ final class IndexPart {
                             | (located.isWhole() ? WHOLE : 0)
                             | (change.target() == null ? 0 : HAS_TARGET));
             PackedNumbers.put(out, change.index() - part.firstIndex);
-            PackedNumbers.putSigned(out, change.timeMillis() - part.oldestMillis);
+            PackedNumbers.putSigned(out, change.timeMillis() - part.times.oldestMillis());
             PackedNumbers.put(out, Integer.toUnsignedLong(change.origin()));
             PackedNumbers.put(out, numberOf(change.by()));
             if (change.by().isKnown()) {

@@ -75,10 +75,11 @@ public final class LiveHistory implements AutoCloseable {
                 beginPart();
             }
             Entry entry = replayer.next(last);
-            newest.apply(entry, IndexPart.UNKNOWN, replayer);
+            newest.apply(entry, replayer.position(), replayer);
             progress.advance(entry.index() - first, last - first);
         }
         index();
+        replayer.handOver(); // frees what was replaced
     }
 
     private void beginPart() {
@@ -99,6 +100,11 @@ public final class LiveHistory implements AutoCloseable {
     /** Whether so many entries were read that opening them again would free memory. */
     public boolean isWornOut() {
         return replayer.tree().appliedIndex() - openedAt > READ_ENTRIES_MAX;
+    }
+
+    /** The memory of the contents that the entries after the index have written, in bytes. */
+    public long contentBytes() {
+        return replayer.tree().cachedBytes();
     }
 
     public HistoryIndex searched() {

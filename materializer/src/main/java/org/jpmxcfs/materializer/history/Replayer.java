@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -52,6 +53,11 @@ public final class Replayer implements AutoCloseable {
                             .formatted(entry.index()));
         }
         return entry;
+    }
+
+    /** The position of the entry that was read last; null if it is unknown. */
+    RecordPosition position() {
+        return reader.position();
     }
 
     /** The next entry, which must exist, because entry {@code end} does. */

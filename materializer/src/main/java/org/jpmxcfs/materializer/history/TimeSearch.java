@@ -16,7 +16,7 @@ final class TimeSearch {
     static final long NONE = -1;
 
     /** Clocks that are this close to each other agree. */
-    private static final long SKEW_MILLIS_MAX = 10_000;
+    static final long SKEW_MILLIS_MAX = 10_000;
 
     /** A change may wait for so long before it is ordered, and keeps its time. */
     private static final long WAIT_MILLIS_MAX = 120_000;

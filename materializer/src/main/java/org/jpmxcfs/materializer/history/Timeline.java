@@ -1,14 +1,8 @@
 package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -16,13 +10,10 @@ import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
-import org.jpmxcfs.log.model.Mutation;
-import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.StoreException;
-import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.ContentSource;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -35,14 +26,13 @@ import org.jpmxcfs.materializer.tree.TreeLoader;
 public final class Timeline implements AutoCloseable {
     private static final int NEAR_ENTRIES = 64 << 10;
 
-    /** Parts of the index to read behind a time, for nodes whose clocks were behind. */
-    private static final int PARTS_BEHIND_TIME = 4;
-
     private final EntrySource entries;
     private final DatabaseReader base; // null if the journal starts from an empty tree
     private final long baseIndex;
-    private final long lastIndex;
     private final HistoryIndex historyIndex;
+    private final TimeLookup times;
+    private long lastIndex;
+    private LiveHistory history; // null until it is needed
 
     private Timeline(
             EntrySource entries,
@@ -55,6 +45,7 @@ public final class Timeline implements AutoCloseable {
         this.base = base;
         this.baseIndex = baseIndex;
         this.lastIndex = lastIndex;
+        this.times = new TimeLookup(entries, this.historyIndex, baseIndex);
     }
 
     /**
@@ -95,9 +86,38 @@ public final class Timeline implements AutoCloseable {
         return baseIndex;
     }
 
-    /** Index of the last entry when this timeline was opened. */
+    /** Index of the last entry when this timeline was opened, or as set by {@link #endAt}. */
     public long lastIndex() {
         return lastIndex;
+    }
+
+    /**
+     * Moves the end to a final entry, of a journal whose readers follow the writer. It may move
+     * back only before the first question.
+     */
+    public void endAt(long index) {
+        lastIndex = index;
+    }
+
+    /** The changes up to the last entry. They are read once, and closed with this timeline. */
+    public LiveHistory history(ProgressListener progress) throws IOException {
+        return historyUpTo(lastIndex, progress);
+    }
+
+    /** As {@link #history}, but later changes may be missing. */
+    LiveHistory historyUpTo(long index, ProgressListener progress) throws IOException {
+        if (history == null) {
+            history = LiveHistory.open(this, index, progress);
+            return history;
+        }
+        try {
+            history.advance(index, progress);
+            return history;
+        } catch (IOException | RuntimeException halfDone) {
+            history.close();
+            history = null;
+            throw halfDone;
+        }
     }
 
     /** Index of the last entry at a time, also if clocks of some nodes were wrong. */
@@ -106,23 +126,7 @@ public final class Timeline implements AutoCloseable {
         if (timeMillis >= future && lastIndex > baseIndex) {
             return lastIndex;
         }
-        TimeSearch search = new TimeSearch(timeMillis, future);
-        IndexPart older = null; // the last one that ends before the time
-        int left = PARTS_BEHIND_TIME;
-        for (IndexPart part : historyIndex.parts()) {
-            if (part.newestMillis() <= timeMillis) {
-                older = part;
-            } else if (!search.isPassed() || part.oldestMillis() <= timeMillis && left-- > 0) {
-                search(search, older);
-                search(search, part);
-                older = null;
-            }
-        }
-        search(search, older);
-        if (!search.isPassed() || left > 0) {
-            search(search, historyIndex.through() + 1, lastIndex);
-        }
-        long found = search.found();
+        long found = times.find(timeMillis, future, lastIndex);
         if (found <= baseIndex) {
             throw new UserException(
                     "the journal holds no entry that old: give "
@@ -132,39 +136,23 @@ public final class Timeline implements AutoCloseable {
         return found;
     }
 
-    private void search(TimeSearch search, IndexPart part) throws IOException {
-        if (part != null) {
-            search(search, part.firstIndex(), part.lastIndex());
-        }
-    }
-
-    private void search(TimeSearch search, long from, long last) throws IOException {
-        long first = Math.max(from, baseIndex + 1);
-        if (first > last) {
-            return;
-        }
-        RecordPosition near = historyIndex.placeBehind(first - 1);
-        try (JournalReader reader = entries.reader(first, near)) {
-            Entry entry = reader.next();
-            while (entry != null && entry.index() <= last) {
-                RecordPosition at = reader.position();
-                long segment = at == null ? 0 : at.segment();
-                search.add(entry.index(), entry.origin(), entry.timeMillis(), segment);
-                entry = reader.next();
-            }
-        }
-    }
-
     /** The state as of one entry, in memory. The replayer can continue from there. */
     public Replayer at(long index, ProgressListener progress) throws IOException {
         requireHeld(index);
         return replayed(historyIndex.stateUpTo(index), index, progress);
     }
 
+    /** As {@link #at}, but not from a stored state of this very entry, which has no contents. */
+    Replayer replayedThrough(long index) throws IOException {
+        return replayed(historyIndex.stateUpTo(index - 1), index, ProgressListener.NONE);
+    }
+
     private Replayer replayed(StateFile state, long index, ProgressListener progress)
             throws IOException {
         Replayer replayer =
-                state == null ? replayer() : replayerFrom(state, new IndexedContents(state));
+                state == null
+                        ? replayer()
+                        : replayerFrom(state, new IndexedContents(this).of(state));
         try {
             replayer.to(index, progress);
             return replayer;
@@ -202,7 +190,8 @@ public final class Timeline implements AutoCloseable {
         }
         // The commit of a transfer is refused unless the contents are right.
         boolean needsContents = historyIndex.mayHaveTransfer(state.index(), last);
-        return replayerFrom(state, needsContents ? new IndexedContents(state) : state::zeros);
+        return replayerFrom(
+                state, needsContents ? new IndexedContents(this).of(state) : state::zeros);
     }
 
     /** Reads a part of the index from the journal, with all changes after the oldest state. */
@@ -230,6 +219,10 @@ public final class Timeline implements AutoCloseable {
 
     HistoryIndex historyIndex() {
         return historyIndex;
+    }
+
+    EntrySource source() {
+        return entries;
     }
 
     /** All entries after the oldest state. */
@@ -263,117 +256,11 @@ public final class Timeline implements AutoCloseable {
 
     @Override
     public void close() throws StoreException {
+        if (history != null) {
+            history.close();
+        }
         if (base != null) {
             base.close();
-        }
-    }
-
-    /**
-     * The contents of files as of a stored state, assembled from the entries that wrote them, which
-     * the index locates. What was in the base is read from a tree in memory.
-     */
-    private final class IndexedContents implements ContentSource {
-        private static final byte[] EMPTY = {};
-
-        /** The most parts of a transfer beside its rows: begin, common version, root, commit. */
-        private static final int OTHER_PARTS = 4;
-
-        private final StateFile state;
-        private final Map<Long, Tree> trees = new HashMap<>(); // by their last entries
-        // What each transfer brought, by its last entry and the inode.
-        private final Map<Long, Map<Long, byte[]>> transferred = new HashMap<>();
-
-        private IndexedContents(StateFile state) {
-            this.state = state;
-        }
-
-        @Override
-        public synchronized byte[] read(long inode) {
-            try {
-                String path = state.pathOf(inode);
-                return path == null ? EMPTY : read(inode, path);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private byte[] read(long inode, String path) throws IOException {
-            Deque<IndexPart.LocatedChange> writes = new ArrayDeque<>();
-            String name = path;
-            byte[] content = null;
-            IndexPart.LocatedChange located = historyIndex.changeBefore(name, state.index() + 1);
-            while (located != null && content == null) {
-                PathChange change = located.change();
-                if (change.kind() == PathChange.Kind.WRITE
-                        || change.kind() == PathChange.Kind.TRUNCATE) {
-                    writes.addFirst(located);
-                }
-                if (change.takeover() != null) {
-                    content = transferred(change).get(inode);
-                    // The transfer may also have moved it with its directory.
-                    content = content == null ? contentAt(change.index(), name) : content;
-                } else if (change.movesTo(name)) {
-                    name = change.path();
-                } else if (located.isWhole()) {
-                    content = EMPTY;
-                }
-                located = historyIndex.changeBefore(name, change.index());
-            }
-            content = content == null ? contentAt(baseIndex, name) : content;
-            for (IndexPart.LocatedChange write : writes) {
-                content = after(content, write);
-            }
-            return content;
-        }
-
-        private byte[] after(byte[] before, IndexPart.LocatedChange located) throws IOException {
-            if (located.change().kind() == PathChange.Kind.TRUNCATE) {
-                return Arrays.copyOf(before, located.change().sizeAfter());
-            }
-            Entry entry = entries.entry(located.change().index(), located.place());
-            Mutation.Write write = (Mutation.Write) entry.mutation();
-            int offset = (int) write.offset();
-            byte[] data = write.data();
-            byte[] after = Arrays.copyOf(before, Math.max(before.length, offset + data.length));
-            System.arraycopy(data, 0, after, offset, data.length);
-            return after;
-        }
-
-        private Map<Long, byte[]> transferred(PathChange transfer) throws IOException {
-            Map<Long, byte[]> rows = transferred.get(transfer.index());
-            if (rows == null) {
-                rows = new HashMap<>();
-                long count = transfer.takeover().put() + (long) transfer.takeover().removed();
-                long first = Math.max(baseIndex + 1, transfer.index() - count - OTHER_PARTS);
-                boolean hasBegun = false;
-                try (JournalReader reader = entries.reader(first, null)) {
-                    for (long index = first; index < transfer.index(); index++) {
-                        Mutation part = reader.next().mutation();
-                        if (part instanceof Transfer.Begun) {
-                            hasBegun = true;
-                            rows.clear();
-                        } else if (hasBegun && part instanceof Transfer.Row row) {
-                            rows.put(row.inode(), row.data());
-                        }
-                    }
-                }
-                transferred.put(transfer.index(), rows);
-            }
-            return rows;
-        }
-
-        /** The content as of the base or a transfer, replayed from a state before that entry. */
-        private byte[] contentAt(long index, String name) throws IOException {
-            Tree tree = trees.get(index);
-            if (tree == null) {
-                StateFile before = historyIndex.stateUpTo(index - 1);
-                try (Replayer replayer = replayed(before, index, ProgressListener.NONE)) {
-                    tree = replayer.tree();
-                }
-                trees.put(index, tree);
-            }
-            Attributes file = tree.find(name);
-            return file == null ? EMPTY : tree.content(file.inode()).toBytes();
         }
     }
 }

@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -24,10 +26,13 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -56,6 +61,8 @@ class HistoryIndexTest {
                     "d/sub/x",
                     "d/sub/y",
                     "moved");
+    private static final List<String> PATHS =
+            Stream.concat(NAMES.stream(), DIRECTORIES.stream()).toList();
     private static final Author AUTHOR = new Author(0, 0, 7, "test");
 
     @TempDir Path dir;
@@ -115,6 +122,113 @@ class HistoryIndexTest {
             for (long time = 999; time <= 1_000 + plain.lastIndex(); time += 37) {
                 assertSameMoment(plain, indexed, time * 1_000);
             }
+        }
+    }
+
+    @Test
+    void shouldReadSingleFilesAsAReplayDoes() throws IOException {
+        // given
+        long seed = TestSeed.get();
+        Random random = new Random(seed);
+        indexing = indexer(5 + random.nextInt(40));
+        for (int round = 0; round < 3; round++) {
+            writeWithMoves(random, 150);
+            takeOver(random);
+        }
+        writeWithMoves(random, 100);
+        build();
+        writeWithMoves(random, 30);
+        takeOver(random);
+        writeWithMoves(random, 30);
+        // then
+        assertSameFiles(random, seed);
+        // when contents are redacted, with the digests that cover them
+        journal.endSegment();
+        write(random, 1);
+        assertTrue(
+                journal.rewrite(
+                        0,
+                        entry ->
+                                entry.index() % 3 == 0
+                                                || entry.mutation() instanceof Transfer.Committed
+                                        ? RemovedContent.removeFrom(entry)
+                                        : entry,
+                        nanos -> true));
+        // then
+        assertSameFiles(random, seed);
+        // when retention has advanced the base
+        advanceBase(100 + random.nextInt(400));
+        // then
+        assertSameFiles(random, seed);
+    }
+
+    /** Also moves directories, with and without files, and changes files by their inodes. */
+    private void writeWithMoves(Random random, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            Location from = Location.of(PATHS.get(random.nextInt(PATHS.size())));
+            Location to = Location.of(PATHS.get(random.nextInt(PATHS.size())));
+            Location open = Location.of(1L + random.nextInt(200));
+            append(
+                    switch (random.nextInt(12)) {
+                        case 0 -> new Mutation.Rename(from, to);
+                        case 1 -> new Mutation.MakeDirectory(from);
+                        case 2 -> new Mutation.Delete(from);
+                        case 3 -> new Mutation.Write(open, random.nextInt(9), bytes(random));
+                        case 4 -> new Mutation.Write(from, random.nextInt(60), new byte[0]);
+                        default -> mutation(random);
+                    });
+        }
+    }
+
+    private void assertSameFiles(Random random, long seed) throws IOException {
+        int fileCount = 0;
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"));
+                Timeline plain = Timeline.open(from.snapshot(), from.id(), base, null);
+                Timeline indexed = past(from);
+                Replayer replayer = plain.replayer()) {
+            PastFiles files = new PastFiles(indexed, ProgressListener.NONE);
+            for (long index = plain.baseIndex();
+                    index <= plain.lastIndex();
+                    index += 1 + random.nextInt(20)) {
+                replayer.to(index, ProgressListener.NONE);
+                for (String path : PATHS) {
+                    String which = "%s after entry %d, seed %d".formatted(path, index, seed);
+                    Attributes expected = replayer.tree().find(path);
+                    Optional<PastNode> found = files.at(path, index);
+                    assertEquals(expected != null, found.isPresent(), which);
+                    if (expected != null) {
+                        Content content = replayer.tree().content(expected.inode());
+                        assertArrayEquals(
+                                content == null ? null : content.toBytes(),
+                                found.get().content().orElse(null),
+                                which);
+                        fileCount++;
+                    }
+                }
+            }
+        }
+        assertTrue(fileCount > 0, "seed " + seed);
+    }
+
+    @Test
+    void shouldReadOneEntryForAFileThatWasSavedLongAgo() throws IOException {
+        // given
+        append(new Mutation.Create(Location.of("old.tmp.7")));
+        append(new Mutation.Write(Location.of("old.tmp.7"), 0, new byte[] {1, 2, 3}));
+        append(new Mutation.Rename(Location.of("old.tmp.7"), Location.of("old")));
+        write(new Random(7), 1_000);
+        build();
+        Path index = HistoryIndex.in(dir.resolve("journal"));
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"))) {
+            CountedEntries counted = new CountedEntries(from.snapshot());
+            try (Timeline past = Timeline.open(counted, from.id(), base, index)) {
+                // when
+                PastNode file = new PastFiles(past, ProgressListener.NONE).at("old", 777).get();
+                // then
+                assertArrayEquals(new byte[] {1, 2, 3}, file.content().get());
+                assertEquals(1, counted.count());
+            }
+            assertEquals(0, counted.openCount());
         }
     }
 

@@ -45,6 +45,15 @@ class IndexPartTest {
             AWIEgwEBZAVkA2QvYQh3DAZzdGF0dXMCwgAAAMYAAAC9AAAAzQAAAAIAAAAAAAAAAQAAAAMAAAA=
             """;
 
+    /** The same with the order of their times. */
+    private static final String WITH_TIMES =
+            """
+            SlBJNUHy7yUAQAAAAAAAAAEAAAAAAACAAQAAAAAAAAAGAAAAAAAAAAEAAAAAAAAALAEAAAAAAACIEwAAAAAA
+            AIgTAAAAAAAAKCMAAAAAAACaAAAAvgAAAL8AAAAEAAAA9wAAAAEAEQAAAgEHBlBVVCAvYQABAAGsAkABwD4C
+            AAEBAAGsApQC0A8CAQcGUFVUIC9hAQIAAAGsAgDoBwlwdmVkYWVtb24IYW5uYUBwdmUAAApwdmUtaGEtbHJt
+            AAIBYgSFAQFkBWYDZC9hCHkMBnN0YXR1cwLEAAAAyAAAAL8AAADPAAAAAgAAAAAAAAABAAAAAwAAAA==
+            """;
+
     @TempDir Path dir;
 
     @Test
@@ -63,12 +72,14 @@ class IndexPartTest {
         assertEquals(built().omittedAuthors(), part.omittedAuthors());
         assertTrue(part.omits("status"));
         assertTrue(part.wasDirectory("d"));
+        assertTrue(part.times().isEmpty());
     }
 
     @Test
-    void shouldWriteAPartAsReleasedVersionsDo() throws IOException {
+    void shouldWriteAPartAsItWasRecorded() throws IOException {
         assertEquals(
-                RELEASED.replace("\n", ""), Base64.getEncoder().encodeToString(built().toBytes()));
+                WITH_TIMES.replace("\n", ""),
+                Base64.getEncoder().encodeToString(built().toBytes()));
     }
 
     private static IndexPart built() throws IOException {

@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.PastAccess;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.HistoryOutput;
@@ -60,7 +61,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
     protected void run() throws IOException {
         TreePath path = TreePath.of(word);
         DataDirectory data = dataDir.withJournalOf(path);
-        OptionalLong index = ViewAccess.indexAt(data, Optional.ofNullable(at));
+        OptionalLong index = PastAccess.indexAt(data, Optional.ofNullable(at));
         Subject subject;
         List<Blame> all;
         try (ProgressLine progress = reading();

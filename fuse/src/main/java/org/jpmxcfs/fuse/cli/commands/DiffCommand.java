@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.PastAccess;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
@@ -21,11 +22,11 @@ import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
-import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.history.TimeText;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.history.Timeline;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -115,42 +116,43 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
 
     private List<FileDifference> read() throws IOException {
         DataDirectory data = dataDir.withJournalOf(TreePath.of(path));
-        OptionalLong end = ViewAccess.indexAt(data, Optional.ofNullable(to));
         try (ProgressLine progress = reading()) {
-            subject = ViewAccess.subject(data, path, end, progress);
-            if (subject instanceof Subject.OfGuest of) {
-                return ofGuest(data, of, end, progress);
-            }
-            try (OpenPast open = OpenPast.of(data)) {
-                return Comparison.of(
-                                open,
-                                subject.path(),
-                                Optional.ofNullable(from),
-                                Optional.ofNullable(to),
-                                isAll ? any -> true : ChangeFilter.configurationIn(subject.path()),
-                                Long.MAX_VALUE,
-                                progress)
-                        .files();
-            }
+            return PastAccess.read(data, past -> compare(data, past, progress));
         }
     }
 
-    private List<FileDifference> ofGuest(
-            DataDirectory data, Subject.OfGuest subject, OptionalLong end, ProgressLine progress)
+    private List<FileDifference> compare(DataDirectory data, OpenPast past, ProgressLine progress)
             throws IOException {
-        try (HistoryView view = ViewAccess.open(data, progress);
-                OpenPast open = OpenPast.of(data)) {
-            long last = end.orElse(open.timeline().lastIndex());
+        Timeline timeline = past.timeline();
+        long last = to == null ? timeline.lastIndex() : to.index(timeline);
+        OptionalLong end = to == null ? OptionalLong.empty() : OptionalLong.of(last);
+        subject = ViewAccess.subject(data, path, end, progress);
+        if (subject instanceof Subject.OfGuest of) {
             long first =
                     from == null
-                            ? view.beforeNewestChange(subject, last)
-                            : from.index(open.timeline());
+                            ? beforeNewestChange(data, of, last, progress)
+                            : from.index(timeline);
             Comparison.requireOrder(first, last);
-            try (PastState earlier = open.at(first, progress);
-                    PastState later = open.at(last, progress)) {
-                FileDifference file = subject.guest().between(earlier, later);
-                return Arrays.equals(file.before(), file.after()) ? List.of() : List.of(file);
-            }
+            timeline.requireHeld(first);
+            FileDifference file = of.guest().between(past, first, last, progress);
+            return Arrays.equals(file.before(), file.after()) ? List.of() : List.of(file);
+        }
+        return Comparison.of(
+                        past,
+                        subject.path(),
+                        Optional.ofNullable(from),
+                        Optional.of(Moment.after(last)),
+                        isAll ? any -> true : ChangeFilter.configurationIn(subject.path()),
+                        Long.MAX_VALUE,
+                        progress)
+                .files();
+    }
+
+    private static long beforeNewestChange(
+            DataDirectory data, Subject.OfGuest guest, long last, ProgressLine progress)
+            throws IOException {
+        try (HistoryView view = ViewAccess.open(data, progress)) {
+            return view.beforeNewestChange(guest, last);
         }
     }
 

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.ChangeOptions;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.PastAccess;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
@@ -34,6 +36,7 @@ import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.fuse.history.StepListing;
 import org.jpmxcfs.fuse.history.SupersededChange;
 import org.jpmxcfs.fuse.history.TimeText;
+import org.jpmxcfs.fuse.history.audit.RedactedEntries;
 import org.jpmxcfs.fuse.history.audit.RemovedVersions;
 import org.jpmxcfs.fuse.history.git.ExportScope;
 import org.jpmxcfs.fuse.history.git.FastExport;
@@ -241,10 +244,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                 return;
             }
             if (isNamedPath(subject)) {
-                try (OpenPast open = OpenPast.of(data);
-                        LiveHistory history = live(open)) {
-                    requireKnown(history, subject);
-                }
+                PastAccess.use(data, past -> requireKnown(history(past), subject));
             }
             noteNothing();
         }
@@ -272,22 +272,22 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         forEach(data, view, query, found::add);
         Terminal terminal = Terminal.ofOutput();
         boolean isAskedFor = withPrivate || TreePaths.isSecret(query.subject().path());
-        try (OpenPast open = OpenPast.of(data)) {
-            ChangeContents.forEach(
-                    open.timeline(),
-                    found,
-                    ProgressListener.NONE,
-                    (change, file) -> {
-                        out.println(terminal.yellow(HistoryOutput.heading(change)));
-                        if (file.isSecret() && !isAskedFor) {
-                            out.println("(secret; --with-private shows it)");
-                        } else {
-                            FileDifference shown = withPrivate ? file : file.masked();
-                            shown.unified().stream().map(terminal::diffLine).forEach(out::println);
-                        }
-                        out.println();
-                    });
-        }
+        BiConsumer<Change, FileDifference> print =
+                (change, file) -> {
+                    out.println(terminal.yellow(HistoryOutput.heading(change)));
+                    if (file.isSecret() && !isAskedFor) {
+                        out.println("(secret; --with-private shows it)");
+                    } else {
+                        FileDifference shown = withPrivate ? file : file.masked();
+                        shown.unified().stream().map(terminal::diffLine).forEach(out::println);
+                    }
+                    out.println();
+                };
+        PastAccess.use(
+                data,
+                past ->
+                        ChangeContents.forEach(
+                                past.timeline(), found, ProgressListener.NONE, print));
         return !found.isEmpty();
     }
 
@@ -302,15 +302,16 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             }
             return;
         }
-        try (OpenPast open = OpenPast.of(data);
-                LiveHistory history = live(open)) {
-            CompleteListing listing = new CompleteListing(view, history, query);
-            if (count == null) {
-                listing.forEach(action);
-            } else {
-                listing.newest(Math.max(0, count)).forEach(action::test);
-            }
-        }
+        PastAccess.use(
+                data,
+                past -> {
+                    CompleteListing listing = new CompleteListing(view, history(past), query);
+                    if (count == null) {
+                        listing.forEach(action);
+                    } else {
+                        listing.newest(Math.max(0, count)).forEach(action::test);
+                    }
+                });
     }
 
     // --- files and their steps ------------------------------------------------------------------
@@ -324,34 +325,35 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             note(Printable.line(path) + " is " + Printable.path(subject.path()));
         }
         RemovedVersions removed = removed(data);
+        PastAccess.use(data, past -> printFiles(history(past), subject, removed));
+    }
+
+    private void printFiles(LiveHistory history, Subject subject, RemovedVersions removed)
+            throws IOException {
         ChangeOutput output = new ChangeOutput(out, changes.form(json.isWanted()));
         AtomicLong printed = new AtomicLong();
-        try (OpenPast open = OpenPast.of(data);
-                LiveHistory history = live(open)) {
-            requireKnown(history, subject);
-            NodeNames nodes = history.nodes();
-            Predicate<PathChange> print =
-                    change -> {
-                        Optional<String> removal =
-                                removed.in(change.place(), change.firstIndex(), change.index())
-                                        .map(HistoryOutput::removal);
-                        output.add(change, nodes, removal.orElse(""));
-                        // The output is closed by "| head".
-                        return printed.incrementAndGet() % FLUSH_EVERY_STEPS != 0
-                                || !out.checkError();
-                    };
-            StepListing listing =
-                    new StepListing(
-                            history,
-                            subject.path(),
-                            filter(changes.filesIn(subject.path(), json.isWanted())),
-                            change -> subject.mayHave(change.index()),
-                            changes.isBySteps(json.isWanted()));
-            if (count == null) {
-                listing.forEach(print);
-            } else {
-                listing.newest(Math.max(0, count)).forEach(print::test);
-            }
+        requireKnown(history, subject);
+        NodeNames nodes = history.nodes();
+        Predicate<PathChange> print =
+                change -> {
+                    Optional<String> removal =
+                            removed.in(change.place(), change.firstIndex(), change.index())
+                                    .map(HistoryOutput::removal);
+                    output.add(change, nodes, removal.orElse(""));
+                    // The output is closed by "| head".
+                    return printed.incrementAndGet() % FLUSH_EVERY_STEPS != 0 || !out.checkError();
+                };
+        StepListing listing =
+                new StepListing(
+                        history,
+                        subject.path(),
+                        filter(changes.filesIn(subject.path(), json.isWanted())),
+                        change -> subject.mayHave(change.index()),
+                        changes.isBySteps(json.isWanted()));
+        if (count == null) {
+            listing.forEach(print);
+        } else {
+            listing.newest(Math.max(0, count)).forEach(print::test);
         }
         output.print();
         if (printed.get() == 0) {
@@ -367,16 +369,17 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    private LiveHistory live(OpenPast open) throws IOException {
+    private LiveHistory history(OpenPast past) throws IOException {
         try (ProgressLine progress = reading()) {
-            return open.live(progress);
+            return past.history(progress);
         }
     }
 
     private RemovedVersions removed(DataDirectory data) throws IOException {
-        try (ProgressLine progress = reading()) {
-            return RemovedVersions.of(data, progress);
-        }
+        RedactedEntries redacted = RedactedEntries.of(data);
+        return redacted.count() == 0
+                ? RemovedVersions.none()
+                : PastAccess.read(data, past -> RemovedVersions.of(redacted, history(past)));
     }
 
     private static boolean isNamedPath(Subject subject) {
@@ -425,9 +428,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         List<SupersededChange> changes;
         try (ProgressLine progress = reading()) {
             String name = ViewAccess.subject(data, path, OptionalLong.empty(), progress).path();
-            try (OpenPast open = OpenPast.of(data)) {
-                changes = SupersededChange.in(open, name, progress);
-            }
+            changes = PastAccess.read(data, past -> SupersededChange.in(past, name, progress));
         }
         if (json.isWanted()) {
             changes.forEach(change -> out.println(StatusJson.tree(change)));

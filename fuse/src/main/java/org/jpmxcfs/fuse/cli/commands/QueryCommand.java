@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.PastAccess;
 import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
@@ -70,7 +71,7 @@ public final class QueryCommand extends PrintingCommand {
             throw misuse("choose one of --csv and --json");
         }
         DataDirectory data = dataDir.withJournal();
-        OptionalLong index = ViewAccess.indexAt(data, Optional.ofNullable(at));
+        OptionalLong index = PastAccess.indexAt(data, Optional.ofNullable(at));
         QueryOutput output =
                 new QueryOutput(out, isCsv ? Form.CSV : json.isWanted() ? Form.JSON : Form.TABLE);
         try (HistoryView view = open(data)) {

@@ -165,8 +165,8 @@ public final class RestoreCommand extends PrintingCommand {
 
     private void printVersions(TreePath treePath) throws IOException {
         try (OpenPast open = OpenPast.of(dataDir.withJournalOf(treePath));
-                ProgressLine progress = reading();
-                LiveHistory history = open.live(progress)) {
+                ProgressLine progress = reading()) {
+            LiveHistory history = open.history(progress);
             String name = resolved(treePath, open, progress);
             ChangeFilter filter = ChangeFilter.ALL.of(ChangeFilter.configurationIn(name));
             List<PathChange> changes =

@@ -5,11 +5,11 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.PastAccess;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.ViewAccess;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.PastNode;
 import org.jpmxcfs.materializer.tree.Attributes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,19 +62,27 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
     private byte[] read() throws IOException {
         TreePath treePath = TreePath.of(path);
         DataDirectory data = dataDir.withJournalOf(treePath);
-        try (OpenPast open = OpenPast.of(data);
-                ProgressLine progress = reading();
-                PastState then = open.at(at, progress)) {
-            Subject subject =
-                    ViewAccess.subject(data, path, OptionalLong.of(then.index()), progress);
-            String name = subject.pathIn(then);
-            Optional<byte[]> content = then.content(name);
-            if (content.isPresent() && RemovedContent.isIn(content.get())) {
+        try (ProgressLine progress = reading()) {
+            byte[] content = PastAccess.read(data, past -> read(data, past, progress));
+            if (RemovedContent.isIn(content)) {
                 throw new UserException(
                         "%s: this content was removed from the history; 'jpmxcfs history PATH' says by whom"
                                 .formatted(Printable.path(treePath.name())));
             }
-            return content.orElseGet(() -> names(then.list(name)));
+            return content;
+        }
+    }
+
+    private byte[] read(DataDirectory data, OpenPast past, ProgressLine progress)
+            throws IOException {
+        long index = at.index(past.timeline());
+        Subject subject = ViewAccess.subject(data, path, OptionalLong.of(index), progress);
+        PastNode node = subject.at(past, index, progress);
+        if (!node.isDirectory()) {
+            return node.content().orElseThrow();
+        }
+        try (PastState then = past.at(index, progress)) {
+            return names(then.list(node.path()));
         }
     }
 

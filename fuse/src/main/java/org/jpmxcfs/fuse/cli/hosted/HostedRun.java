@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
+import org.jpmxcfs.fuse.history.KeptPast;
 import org.jpmxcfs.fuse.node.NodeView;
 import org.jpmxcfs.log.util.WorkBudget;
 
@@ -100,6 +101,10 @@ public final class HostedRun implements AutoCloseable {
     /** The present tree, for reading. */
     public SharedFiles files() {
         return node.files();
+    }
+
+    public KeptPast past() {
+        return node.past();
     }
 
     private Declined decline(String reason) {

@@ -10,6 +10,7 @@ package org.jpmxcfs.fuse.cli.hosted;
  *   <li>start no thread or program, and read neither standard input nor the environment;
  *   <li>print only by its writers, {@code Terminal} and {@code Pager};
  *   <li>find its node by {@code LiveMount}, {@code NodeDirOption} and {@code TreePath};
+ *   <li>open the history by {@code PastAccess} and {@code ViewAccess};
  *   <li>open nothing below a mount point: a daemon that is killed while it waits for its own mount
  *       never ends;
  *   <li>call {@code WorkBudget.check} in each loop that may be long or allocate much.

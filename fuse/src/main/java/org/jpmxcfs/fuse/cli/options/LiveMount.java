@@ -84,7 +84,7 @@ public record LiveMount(Path point, NodeStatus status) {
      * otherwise the system's, otherwise the only one. Fails if it could be one of several.
      */
     static Optional<LiveMount> defaultMount() throws UserException {
-        Optional<Path> around = pointAbove(HostedRun.workingDirectory());
+        Optional<Path> around = MountPoints.above(HostedRun.workingDirectory());
         if (around.isEmpty()) {
             around = DataDirLock.mountPoint(DataDirectory.OF_SYSTEM);
         }
@@ -142,16 +142,6 @@ public record LiveMount(Path point, NodeStatus status) {
                             .formatted(String.join(", ", byDataDir.keySet())));
         }
         return byDataDir.values().stream().findFirst();
-    }
-
-    /** The mount point that a path is in or at. */
-    static Optional<Path> pointAbove(Path path) {
-        for (Path at = path; at != null && at.getNameCount() > 0; at = at.getParent()) {
-            if (MountPoints.isMounted(at)) {
-                return Optional.of(at);
-            }
-        }
-        return Optional.empty();
     }
 
     /** Finds all mounts, and the daemon of the system without one, and asks them. */

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.options;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.mount.virtual.NodeLinks;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.log.model.Names;
@@ -25,7 +26,7 @@ public record TreePath(String name, LiveMount mount) {
             return new TreePath("", null); // the whole tree, since nothing is mounted there
         }
         Path path = HostedRun.workingDirectory().resolve(text).normalize();
-        Optional<Path> point = LiveMount.pointAbove(path);
+        Optional<Path> point = MountPoints.above(path);
         if (point.isPresent()) {
             LiveMount mount = LiveMount.at(point.get());
             return new TreePath(name(point.get(), path, mount.status().daemon().node()), mount);

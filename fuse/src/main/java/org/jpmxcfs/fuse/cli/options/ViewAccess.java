@@ -8,8 +8,6 @@ import java.util.OptionalLong;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.Moment;
-import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -51,17 +49,6 @@ public final class ViewAccess {
             return isKeeper ? Optional.of(mount) : Optional.empty();
         } catch (IOException deadOrHung) {
             return Optional.empty();
-        }
-    }
-
-    /** The last entry at a moment, which must be in reach of the history. */
-    public static OptionalLong indexAt(DataDirectory data, Optional<Moment> moment)
-            throws IOException {
-        if (moment.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        try (OpenPast past = OpenPast.of(data)) {
-            return OptionalLong.of(moment.get().index(past.timeline()));
         }
     }
 

@@ -112,8 +112,8 @@ public record FormerTree(Tree tree, String place, Closeable source) implements A
     /** The index of the newest transfer that took guests from the node; 0 if there is none. */
     private static long lastTransfer(DataDirectory data, String node, ProgressListener progress)
             throws IOException {
-        try (OpenPast past = OpenPast.of(data);
-                LiveHistory history = past.live(progress)) {
+        try (OpenPast past = OpenPast.of(data)) {
+            LiveHistory history = past.history(progress);
             return history.transfers().stream()
                     .filter(transfer -> tookGuests(transfer, node))
                     .mapToLong(PathChange::index)

@@ -5,12 +5,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.audit.RedactedEntries.Redacted;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.LiveHistory;
-import org.jpmxcfs.materializer.history.ProgressListener;
 
 /** Tells which changes have lost their content by a redaction. */
 public final class RemovedVersions {
@@ -22,17 +19,10 @@ public final class RemovedVersions {
         return new RemovedVersions();
     }
 
-    /** Reads the journal only if there was a redaction. */
-    public static RemovedVersions of(DataDirectory data, ProgressListener progress)
+    public static RemovedVersions of(RedactedEntries redacted, LiveHistory history)
             throws IOException {
         RemovedVersions versions = new RemovedVersions();
-        RedactedEntries redacted = RedactedEntries.of(data);
-        if (redacted.count() > 0) {
-            try (OpenPast past = OpenPast.of(data);
-                    LiveHistory history = past.live(progress)) {
-                versions.byStep.putAll(redacted.byChange(history));
-            }
-        }
+        versions.byStep.putAll(redacted.byChange(history));
         return versions;
     }
 

@@ -36,9 +36,8 @@ public record Deviation(FileDifference file, PathChange since, NodeNames nodes) 
 
     public static Deviation of(FileDifference file, OpenPast past, ProgressListener progress)
             throws IOException {
-        try (LiveHistory history = past.live(progress)) {
-            return new Deviation(file, first(file, history, past), history.nodes());
-        }
+        LiveHistory history = past.history(progress);
+        return new Deviation(file, first(file, history, past), history.nodes());
     }
 
     private static PathChange first(FileDifference file, LiveHistory history, OpenPast past)

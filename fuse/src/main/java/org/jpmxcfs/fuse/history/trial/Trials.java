@@ -318,8 +318,8 @@ public final class Trials {
             kept.add(CorosyncConf.PATH + ": the cluster that was made meanwhile needs it");
         }
         if (!changed.isEmpty()) {
-            try (OpenPast past = history.open();
-                    LiveHistory changes = past.live(ProgressListener.NONE)) {
+            try (OpenPast past = history.open()) {
+                LiveHistory changes = past.history(ProgressListener.NONE);
                 OtherAuthors others = new OtherAuthors(changes, trial);
                 for (String path : changed) {
                     Optional<String> other = others.of(path);

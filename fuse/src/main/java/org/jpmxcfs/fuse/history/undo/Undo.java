@@ -165,15 +165,11 @@ public final class Undo {
 
     /** A change of a file that the view leaves out, such as the state of a service. */
     private Optional<Change> ofJournal(String path, long number) throws IOException {
-        try (LiveHistory history = past.live(ProgressListener.NONE)) {
-            return new EditSearch(history, path)
-                    .with(number)
-                    .filter(
-                            change ->
-                                    change.takeover() == null
-                                            && !HistoryView.covers(change.place()))
-                    .map(change -> asChange(change, history.nodes().of(change.origin())));
-        }
+        LiveHistory history = past.history(ProgressListener.NONE);
+        return new EditSearch(history, path)
+                .with(number)
+                .filter(change -> change.takeover() == null && !HistoryView.covers(change.place()))
+                .map(change -> asChange(change, history.nodes().of(change.origin())));
     }
 
     private static Change asChange(PathChange change, String node) {

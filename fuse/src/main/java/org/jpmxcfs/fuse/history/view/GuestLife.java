@@ -1,13 +1,16 @@
 package org.jpmxcfs.fuse.history.view;
 
+import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.materializer.tree.Tree;
-import org.jpmxcfs.materializer.views.Guest;
+import org.jpmxcfs.materializer.history.PastFiles;
+import org.jpmxcfs.materializer.history.PastNode;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -41,24 +44,42 @@ public record GuestLife(
         return firstIndex <= index && (endIndex.isEmpty() || index < endIndex.getAsLong());
     }
 
-    /** The path of its configuration in a state of the tree; empty if it was not there. */
-    public Optional<String> pathIn(Tree tree) {
-        return tree.guests().list().stream()
-                .map(Guest::path)
-                .filter(other -> other.id() == path.id() && existsAt(tree.appliedIndex()))
-                .map(GuestPath::toString)
-                .findFirst();
+    /** Its configuration after an entry; empty if it was not there. */
+    public Optional<PastNode> fileAt(OpenPast past, long index, ProgressListener progress)
+            throws IOException {
+        if (!existsAt(index)) {
+            return Optional.empty();
+        }
+        Optional<PastNode> followed =
+                new PastFiles(past.timeline(), progress)
+                        .underAnyName(path.toString(), index)
+                        .filter(this::isConfiguration);
+        if (followed.isPresent()) {
+            return followed;
+        }
+        // It has come to its node by other means than a rename, such as a transfer.
+        try (PastState then = past.at(index, progress)) {
+            return Optional.ofNullable(then.guests().get(path.id()))
+                    .map(GuestPath::toString)
+                    .map(name -> new PastNode(name, then.content(name)));
+        }
     }
 
-    /** What happened to its configuration between two states. */
-    public FileDifference between(PastState earlier, PastState later) {
-        Optional<String> from = pathIn(earlier.tree());
-        Optional<String> to = pathIn(later.tree());
+    private boolean isConfiguration(PastNode node) {
+        GuestPath other = GuestPath.parse(node.path());
+        return other != null && other.id() == path.id() && !node.isDirectory();
+    }
+
+    /** What happened to its configuration from one entry to another. */
+    public FileDifference between(OpenPast past, long first, long last, ProgressListener progress)
+            throws IOException {
+        Optional<PastNode> from = fileAt(past, first, progress);
+        Optional<PastNode> to = fileAt(past, last, progress);
         return new FileDifference(
-                from.orElse(path.toString()),
-                from.flatMap(earlier::content).orElse(null),
-                to.orElse(path.toString()),
-                to.flatMap(later::content).orElse(null));
+                from.map(PastNode::path).orElse(path.toString()),
+                from.flatMap(PastNode::content).orElse(null),
+                to.map(PastNode::path).orElse(path.toString()),
+                to.flatMap(PastNode::content).orElse(null));
     }
 
     /** Such as {@code vm 103 db}. */

@@ -2,8 +2,12 @@ package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
 import org.jpmxcfs.fuse.data.files.Printable;
+import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.PastFiles;
+import org.jpmxcfs.materializer.history.PastNode;
+import org.jpmxcfs.materializer.history.ProgressListener;
 
 /** What a command is about: a path, or a guest. {@link GuestFinder#subject} finds it. */
 public sealed interface Subject {
@@ -11,8 +15,8 @@ public sealed interface Subject {
     /** Its present or last path in the tree; empty for the whole tree. */
     String path();
 
-    /** Its path in a past state; fails if it was not there. */
-    String pathIn(PastState then) throws IOException;
+    /** What it was after an entry; fails if it was not there. */
+    PastNode at(OpenPast past, long index, ProgressListener progress) throws IOException;
 
     /** Whether an entry that changed its path may be about it, and not about another guest. */
     default boolean mayHave(long index) {
@@ -24,8 +28,11 @@ public sealed interface Subject {
         public static final Subject EVERYTHING = new OfPath("");
 
         @Override
-        public String pathIn(PastState then) throws IOException {
-            return then.nameOf(path);
+        public PastNode at(OpenPast past, long index, ProgressListener progress)
+                throws IOException {
+            return new PastFiles(past.timeline(), progress)
+                    .underAnyName(path, index)
+                    .orElseThrow(() -> PastState.notThere(path, index));
         }
     }
 
@@ -37,15 +44,16 @@ public sealed interface Subject {
         }
 
         @Override
-        public String pathIn(PastState then) throws UserException {
-            return guest.pathIn(then.tree())
+        public PastNode at(OpenPast past, long index, ProgressListener progress)
+                throws IOException {
+            return guest.fileAt(past, index, progress)
                     .orElseThrow(
                             () ->
                                     new UserException(
                                             "%s did not exist after entry %d; 'jpmxcfs history %d' shows when it did"
                                                     .formatted(
                                                             Printable.line(guest.toString()),
-                                                            then.index(),
+                                                            index,
                                                             guest.path().id())));
         }
 

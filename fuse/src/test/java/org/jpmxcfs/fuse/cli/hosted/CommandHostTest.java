@@ -44,6 +44,7 @@ class CommandHostTest {
                     true,
                     new DataDirectory(Path.of("/data")),
                     null,
+                    null,
                     new Handlers());
 
     private CommandHost.Limits limits =

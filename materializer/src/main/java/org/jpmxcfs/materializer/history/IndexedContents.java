@@ -1,0 +1,169 @@
+package org.jpmxcfs.materializer.history;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.IndexPart.LocatedChange;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.ContentSource;
+import org.jpmxcfs.materializer.tree.Tree;
+
+/**
+ * Assembles past contents of files from the entries that wrote them, which an index locates. That
+ * works by path, since only an empty directory can be renamed, and a transfer names each path that
+ * it changes. What was in the base is read from a tree in memory. One thread.
+ */
+final class IndexedContents {
+    private static final byte[] EMPTY = {};
+    private static final long UNKNOWN_INODE = -1;
+
+    /** The most parts of a transfer beside its rows: begin, common version, root, commit. */
+    private static final int OTHER_PARTS = 4;
+
+    private final Timeline timeline;
+    private final Map<Long, Tree> trees = new HashMap<>(); // by their last entries
+    // What each transfer brought, by its last entry and the inode.
+    private final Map<Long, Map<Long, byte[]>> transferred = new HashMap<>();
+
+    IndexedContents(Timeline timeline) {
+        this.timeline = timeline;
+    }
+
+    /** The contents of the files of a stored state. */
+    ContentSource of(StateFile state) {
+        return inode -> {
+            try {
+                return read(state, inode);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
+    }
+
+    private synchronized byte[] read(StateFile state, long inode) throws IOException {
+        String path = state.pathOf(inode);
+        return path == null
+                ? EMPTY
+                : read(timeline.historyIndex(), path, state.index(), inode)
+                        .flatMap(PastNode::content)
+                        .orElse(EMPTY);
+    }
+
+    /** What was at a path below the root after an entry, which the index must cover. */
+    Optional<PastNode> read(HistoryIndex changes, String path, long index) throws IOException {
+        try {
+            return read(changes, path, index, UNKNOWN_INODE);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Goes back to where the whole content is known, then repeats the writes since. */
+    private Optional<PastNode> read(HistoryIndex changes, String path, long index, long inode)
+            throws IOException {
+        Deque<LocatedChange> writes = new ArrayDeque<>();
+        String name = path;
+        LocatedChange located = changes.changeBefore(name, index + 1);
+        while (located != null) {
+            PathChange change = located.change();
+            if (change.sizeAfter() == PathChange.ABSENT || change.movesFrom(name)) {
+                return Optional.empty();
+            }
+            if (change.kind() == PathChange.Kind.MAKE_DIRECTORY) {
+                return Optional.of(new PastNode(path, Optional.empty()));
+            }
+            if (change.takeover() != null) {
+                byte[] row = inode == UNKNOWN_INODE ? null : transferred(change).get(inode);
+                // The transfer may also have moved it with its directory.
+                return row == null
+                        ? fromTree(change.index(), name, path, writes)
+                        : file(path, row, writes);
+            }
+            if (change.kind() == PathChange.Kind.WRITE
+                    || change.kind() == PathChange.Kind.TRUNCATE) {
+                writes.addFirst(located);
+            }
+            if (located.isWhole()) {
+                return file(path, EMPTY, writes);
+            }
+            name = change.movesTo(name) ? change.path() : name;
+            located = changes.changeBefore(name, change.index());
+        }
+        return fromTree(timeline.baseIndex(), name, path, writes);
+    }
+
+    private Optional<PastNode> file(String path, byte[] start, Deque<LocatedChange> writes)
+            throws IOException {
+        byte[] content = start;
+        for (LocatedChange write : writes) {
+            content = after(content, write);
+        }
+        return Optional.of(new PastNode(path, Optional.of(content)));
+    }
+
+    private byte[] after(byte[] before, LocatedChange located) throws IOException {
+        if (located.change().kind() == PathChange.Kind.TRUNCATE) {
+            return Arrays.copyOf(before, located.change().sizeAfter());
+        }
+        Entry entry = timeline.source().entry(located.change().index(), located.place());
+        Mutation.Write write = (Mutation.Write) entry.mutation();
+        int offset = (int) write.offset();
+        byte[] data = write.data();
+        byte[] after = Arrays.copyOf(before, located.change().sizeAfter());
+        if (data.length > 0) {
+            System.arraycopy(data, 0, after, offset, data.length);
+        }
+        return after;
+    }
+
+    private Map<Long, byte[]> transferred(PathChange transfer) throws IOException {
+        Map<Long, byte[]> rows = transferred.get(transfer.index());
+        if (rows == null) {
+            rows = new HashMap<>();
+            long count = transfer.takeover().put() + (long) transfer.takeover().removed();
+            long first = Math.max(timeline.baseIndex() + 1, transfer.index() - count - OTHER_PARTS);
+            boolean hasBegun = false;
+            try (JournalReader reader = timeline.source().reader(first, null)) {
+                for (long index = first; index < transfer.index(); index++) {
+                    Mutation part = reader.next().mutation();
+                    if (part instanceof Transfer.Begun) {
+                        hasBegun = true;
+                        rows.clear();
+                    } else if (hasBegun && part instanceof Transfer.Row row) {
+                        rows.put(row.inode(), row.data());
+                    }
+                }
+            }
+            transferred.put(transfer.index(), rows);
+        }
+        return rows;
+    }
+
+    /** Begins with what had a name in the base, or after a transfer. */
+    private Optional<PastNode> fromTree(
+            long index, String name, String path, Deque<LocatedChange> writes) throws IOException {
+        Tree tree = trees.get(index);
+        if (tree == null) {
+            try (Replayer replayer = timeline.replayedThrough(index)) {
+                tree = replayer.tree();
+            }
+            trees.put(index, tree);
+        }
+        Attributes node = tree.find(name);
+        if (node == null) {
+            return Optional.empty();
+        }
+        return node.isDirectory()
+                ? Optional.of(new PastNode(path, Optional.empty()))
+                : file(path, tree.content(node.inode()).toBytes(), writes);
+    }
+}
