@@ -2,6 +2,8 @@ package org.jpmxcfs.fuse.history;
 
 import java.io.IOException;
 import java.util.List;
+import org.jpmxcfs.fuse.status.Measured;
+import org.jpmxcfs.fuse.status.Unit;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.OverwrittenChange;
@@ -11,12 +13,12 @@ import org.jpmxcfs.materializer.tree.Attributes;
 /** What the state of a leader has taken away. If that was a removal, the last four are null. */
 public record SupersededChange(
         long at,
-        long timeMillis,
+        @Measured(Unit.EPOCH_MILLIS) long timeMillis,
         String leader,
         String path,
         boolean removed,
         String node,
-        Long changedMillis,
+        @Measured(Unit.EPOCH_MILLIS) Long changedMillis,
         Boolean directory,
         Integer bytes) {
 

@@ -29,7 +29,7 @@ public record CorosyncStatus(
         @JsonUnwrapped Synchronisation synchronisation,
         @JsonInclude(Include.NON_EMPTY) Map<String, Long> overwrittenChanges,
         long ring,
-        Long nodeLossMillis,
+        @Measured(Unit.MILLIS) Long nodeLossMillis,
         @JsonInclude(Include.NON_EMPTY) String fencingRisk)
         implements OrderStatus.Cluster {
     static final String ENGINE = "corosync";
@@ -49,7 +49,7 @@ public record CorosyncStatus(
      */
     public record Verification(
             Boolean verificationEqual,
-            Long verificationTime,
+            @Measured(Unit.EPOCH_SECONDS) Long verificationTime,
             @JsonInclude(Include.NON_EMPTY) List<String> leftDuringVerification) {
         /** Before the first one. */
         public static final Verification NONE = new Verification(null, null, List.of());
@@ -74,7 +74,7 @@ public record CorosyncStatus(
             Long synchronisedTo,
             Integer rowsPut,
             Integer rowsRemoved,
-            Long synchronisationTime) {
+            @Measured(Unit.EPOCH_SECONDS) Long synchronisationTime) {
         /** Before the first one. */
         public static final Synchronisation NONE =
                 new Synchronisation(null, null, null, null, null);

@@ -66,7 +66,7 @@ public record NodeStatus(
             String mountPoint,
             String dataDir,
             long processId,
-            Long startTime,
+            @Measured(Unit.EPOCH_SECONDS) Long startTime,
             String durability,
             Boolean hasMount) {
         public Daemon {
@@ -89,7 +89,7 @@ public record NodeStatus(
             long version,
             long appliedIndex,
             long entries,
-            long contentBytes,
+            @Measured(Unit.BYTES) long contentBytes,
             long guests,
             String checksum) {}
 
@@ -118,13 +118,13 @@ public record NodeStatus(
             long firstIndex,
             long lastIndex,
             long syncedIndex,
-            long oldestUnsyncedMillis,
-            long longestUnsyncedMillis,
+            @Measured(Unit.MILLIS) long oldestUnsyncedMillis,
+            @Measured(Unit.MILLIS) long longestUnsyncedMillis,
             long syncs,
-            Long diskBytes,
-            Long ageSeconds,
-            long writtenBytes,
-            Long writtenADayBytes,
+            @Measured(Unit.BYTES) Long diskBytes,
+            @Measured(Unit.SECONDS) Long ageSeconds,
+            @Measured(Unit.BYTES) long writtenBytes,
+            @Measured(Unit.BYTES) Long writtenADayBytes,
             String lastError,
             String auditTrouble,
             String retentionTrouble,
@@ -147,13 +147,13 @@ public record NodeStatus(
      */
     public record Database(
             long flushedIndex,
-            long lagMillis,
-            long pendingBytes,
+            @Measured(Unit.MILLIS) long lagMillis,
+            @Measured(Unit.BYTES) long pendingBytes,
             boolean isWhole,
             long flushes,
             long failedFlushes,
-            long writtenBytes,
-            Long writtenADayBytes,
+            @Measured(Unit.BYTES) long writtenBytes,
+            @Measured(Unit.BYTES) Long writtenADayBytes,
             String lastError,
             String mended) {}
 

@@ -68,8 +68,10 @@ public final class StatusJson {
     public static void addMillis(JsonNode json) {
         if (json instanceof ObjectNode object) {
             for (Map.Entry<String, JsonNode> field : List.copyOf(object.properties())) {
-                if (field.getKey().endsWith("Time") && field.getValue().isIntegralNumber()) {
-                    object.put(field.getKey() + "Millis", field.getValue().asLong() * 1_000);
+                if (Quantity.is(Unit.EPOCH_SECONDS, field.getValue())) {
+                    object.put(
+                            field.getKey() + Unit.EPOCH_MILLIS.suffix(),
+                            field.getValue().asLong() * 1_000);
                 }
             }
         }

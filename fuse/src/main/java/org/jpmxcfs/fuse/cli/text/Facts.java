@@ -13,18 +13,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.status.Measured;
+import org.jpmxcfs.fuse.status.Quantity;
 import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.status.Unit;
 
 /**
  * Prints the answer of a command, which is a record: as JSON for programs, and as text for people.
  * They get an aligned line for each value, and then a section for each object, table or list of
- * sentences in it. The unit is the last word of a name, as in {@code journalBytes}.
+ * sentences in it. A number is shown in its unit if its component is {@link Measured}.
  */
 public final class Facts {
     private static final String[] SIZES = {"B", "KiB", "MiB", "GiB", "TiB"};
-    private static final List<String> UNITS = List.of("Bytes", "Millis", "Micros", "Seconds");
 
     /** A SHA-256; its first digits are enough to compare two in a table. */
     private static final Pattern HASH = Pattern.compile("([0-9a-f]{12})[0-9a-f]{52}");
@@ -38,8 +41,8 @@ public final class Facts {
     private Facts() {}
 
     /**
-     * Prints facts. In JSON, the seconds of fields that end in Time become text, with the
-     * milliseconds beside it.
+     * Prints facts. In JSON, points in time in seconds become text, with the milliseconds beside
+     * it.
      */
     public static void print(Record facts, boolean asJson, PrintWriter out) {
         print(StatusJson.tree(facts), asJson, out);
@@ -70,19 +73,21 @@ public final class Facts {
     }
 
     private static TextTable table(List<ObjectNode> rows, List<String> columns) {
-        List<String> known =
-                columns.stream()
-                        .filter(name -> rows.stream().anyMatch(row -> row.hasNonNull(name)))
-                        .toList();
-        TextTable table =
-                new TextTable(
-                        known.stream()
-                                .map(name -> label(name).toUpperCase(Locale.ROOT))
-                                .toArray(String[]::new));
+        List<String> known = new ArrayList<>();
+        List<String> headings = new ArrayList<>();
+        for (String name : columns) {
+            Optional<ObjectNode> example =
+                    rows.stream().filter(row -> row.hasNonNull(name)).findFirst();
+            if (example.isPresent()) {
+                known.add(name);
+                headings.add(label(name, example.get().get(name)).toUpperCase(Locale.ROOT));
+            }
+        }
+        TextTable table = new TextTable(headings.toArray(String[]::new));
         for (ObjectNode row : rows) {
             table.add(
                     known.stream()
-                            .map(name -> text(name, row.path(name)))
+                            .map(name -> text(row.path(name)))
                             .map(cell -> HASH.matcher(cell).replaceFirst("$1"))
                             .toList());
         }
@@ -93,7 +98,7 @@ public final class Facts {
         if (json instanceof ObjectNode object) {
             for (Map.Entry<String, JsonNode> field : object.properties()) {
                 JsonNode value = field.getValue();
-                if (field.getKey().endsWith("Time") && value.isIntegralNumber()) {
+                if (Quantity.is(Unit.EPOCH_SECONDS, value)) {
                     field.setValue(
                             TextNode.valueOf(jsonTime(Instant.ofEpochSecond(value.asLong()))));
                 }
@@ -156,11 +161,9 @@ public final class Facts {
     private static void printValues(JsonNode object, PrintWriter out, String indent, int width) {
         for (Map.Entry<String, JsonNode> field : object.properties()) {
             if (!(isSection(field.getValue()) && indent.isEmpty())) {
-                String label = indent + label(field.getKey());
+                String label = indent + label(field.getKey(), field.getValue());
                 out.println(
-                        label
-                                + " ".repeat(width + 2 - label.length())
-                                + text(field.getKey(), field.getValue()));
+                        label + " ".repeat(width + 2 - label.length()) + text(field.getValue()));
             }
         }
     }
@@ -171,33 +174,31 @@ public final class Facts {
             if (field.getValue().isObject()) {
                 width = Math.max(width, 2 + widestLabel(field.getValue()));
             } else if (!isSection(field.getValue())) {
-                width = Math.max(width, label(field.getKey()).length());
+                width = Math.max(width, label(field.getKey(), field.getValue()).length());
             }
         }
         return width;
     }
 
-    private static String text(String name, JsonNode value) {
+    private static String text(JsonNode value) {
         if (value.isArray() || value.isObject()) {
             List<String> parts = new ArrayList<>();
             value.forEach(part -> parts.add(part.isValueNode() ? plain(part) : part.toString()));
             return parts.isEmpty() ? "-" : String.join(", ", parts);
         }
-        if (!value.isNumber()) {
-            return plain(value);
-        }
-        if (name.endsWith("imeMillis")) {
-            return timeOfMillis(value.asLong());
-        }
-        return switch (unit(name)) {
-            case "Bytes" -> size(value.asLong());
-            case "Millis" -> value.asText() + " ms";
-            case "Micros" -> value.asText() + " µs";
-            case "Seconds" -> duration(value.asLong());
-            default ->
-                    name.endsWith("Time")
-                            ? time(Instant.ofEpochSecond(value.asLong()))
-                            : value.asText();
+        return Quantity.unitOf(value)
+                .map(unit -> text(value.asLong(), unit))
+                .orElseGet(() -> plain(value));
+    }
+
+    private static String text(long number, Unit unit) {
+        return switch (unit) {
+            case BYTES -> size(number);
+            case MICROS -> number + " µs";
+            case MILLIS -> number + " ms";
+            case SECONDS -> duration(number);
+            case EPOCH_SECONDS -> time(Instant.ofEpochSecond(number));
+            case EPOCH_MILLIS -> timeOfMillis(number);
         };
     }
 
@@ -232,16 +233,11 @@ public final class Facts {
         return seconds + " s";
     }
 
-    private static String label(String name) {
-        String unit = unit(name);
-        return words(name.substring(0, name.length() - unit.length()));
-    }
-
-    private static String unit(String name) {
-        return UNITS.stream()
-                .filter(unit -> name.endsWith(unit) && name.length() > unit.length())
-                .findFirst()
-                .orElse("");
+    /** A name for people, who see the unit beside the number. */
+    private static String label(String name, JsonNode value) {
+        String suffix = Quantity.unitOf(value).map(Unit::suffix).orElse("");
+        return words(
+                name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name);
     }
 
     /** {@code appliedIndex} as {@code applied index}. */

@@ -1,29 +1,100 @@
 package org.jpmxcfs.fuse.cli.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jpmxcfs.fuse.status.CorosyncStatus;
+import org.jpmxcfs.fuse.status.Measured;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.RaftStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.status.Unit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FactsTest {
+    private record Journal(
+            @Measured(Unit.BYTES) long diskBytes,
+            @Measured(Unit.BYTES) Long writtenADayBytes,
+            @Measured(Unit.MILLIS) long syncWindowMillis,
+            String lastError) {}
+
+    private record Node(
+            String node,
+            boolean quorate,
+            @Measured(Unit.SECONDS) long uptimeSeconds,
+            Journal journal,
+            List<String> members,
+            String text) {}
+
+    private record Start(@Measured(Unit.EPOCH_SECONDS) long startTime, long thirdTime) {}
+
     @Test
-    void shouldAlignValuesAndSections() throws Exception {
+    void shouldTakeUnitsFromTheDeclarationAndNotFromTheName() throws Exception {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+
+        Facts.print(new Start(60, 3), true, out);
+
+        ObjectMapper json = new ObjectMapper();
+        assertEquals(
+                json.readTree(
+                        """
+                        {"startTime":"1970-01-01T00:01:00.000Z","startTimeMillis":60000,"thirdTime":3}"""),
+                json.readTree(text.toString()));
+        assertEquals(
+                "{\"startTime\":60,\"thirdTime\":3}",
+                new String(StatusJson.bytes(new Start(60, 3)), StandardCharsets.UTF_8));
+    }
+
+    /** Programs know a unit by the name, people by the declaration. */
+    @Test
+    void shouldFindAUnitDeclaredForEachFieldOfTheStatusThatNamesOne() {
+        Deque<Class<?>> types =
+                new ArrayDeque<>(
+                        List.of(
+                                NodeStatus.class,
+                                OrderStatus.Member.class,
+                                RaftStatus.class,
+                                CorosyncStatus.class));
+        int measuredCount = 0;
+        while (!types.isEmpty()) {
+            for (RecordComponent field : types.pop().getRecordComponents()) {
+                Measured measured = field.getAccessor().getAnnotation(Measured.class);
+                boolean namesUnit = field.getName().matches(".+(Bytes|Millis|Micros|Seconds|Time)");
+                assertEquals(namesUnit, measured != null, field.getName());
+                if (measured != null) {
+                    assertTrue(
+                            field.getName().endsWith(measured.value().suffix()), field.getName());
+                    measuredCount++;
+                } else if (field.getType().isRecord()) {
+                    types.add(field.getType());
+                }
+            }
+        }
+        assertTrue(measuredCount > 0);
+    }
+
+    @Test
+    void shouldAlignValuesAndSections() {
         // given
-        String json =
-                """
-                {"node":"pve1","quorate":true,"uptimeSeconds":93784,
-                 "journal":{"diskBytes":1572864,"writtenADayBytes":0,"syncWindowMillis":20,"lastError":null},
-                 "members":["a","b"],"text":"a\\u001b[2Jb"}
-                """;
+        Journal journal = new Journal(1_572_864, 0L, 20, "");
+        Node node = new Node("pve1", true, 93_784, journal, List.of("a", "b"), "a\033[2Jb");
         StringWriter text = new StringWriter();
         PrintWriter out = new LineWriter(text);
 
         // when
-        Facts.print(new ObjectMapper().readTree(json), out);
+        Facts.print(node, false, out);
         out.flush();
 
         // then
