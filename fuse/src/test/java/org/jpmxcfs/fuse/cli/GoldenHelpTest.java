@@ -1,10 +1,12 @@
 package org.jpmxcfs.fuse.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,23 @@ class GoldenHelpTest {
         }
 
         assertCurrent(Path.of("../docs/reference/commands.md"), page.toString());
+    }
+
+    @Test
+    void shouldGiveEveryCommandAnExampleAndEveryResultAsJson() {
+        List<String> commands = CommandNames.all();
+        List<String> withoutJson = new ArrayList<>();
+        for (String command : commands) {
+            String help = CommandRun.of((command + " --help").split(" ")).out();
+            assertTrue(help.matches("(?s).*\\nExamples:\\n.*jpmxcfs.*"), command);
+            boolean isGroup = commands.stream().anyMatch(other -> other.startsWith(command + " "));
+            if (!isGroup && !help.contains("[--json]")) {
+                withoutJson.add(command);
+            }
+        }
+
+        assertEquals(
+                List.of("mount", "observe", "umount", "db edit", "package", "test"), withoutJson);
     }
 
     @Test

@@ -48,6 +48,8 @@ class HostedCommandsIT {
                 "blame MOUNT/storage.cfg",
                 "diff MOUNT/storage.cfg",
                 "show MOUNT/storage.cfg --at=-0s",
+                "show MOUNT/storage.cfg --at=-0s --json",
+                "history MOUNT/storage.cfg --patch",
                 "log --data-dir=DATA",
                 "check MOUNT",
                 "health MOUNT --json"

@@ -49,6 +49,12 @@ import picocli.CommandLine.Parameters;
 public final class DbCommand extends CommandGroup {
     private static final long NEWEST = -1;
 
+    /** A file that was written; {@code index} is null where its last entry is not known. */
+    private record Written(String file, Long index, long fileBytes) {}
+
+    /** An import, with the names under which the former database and journal were kept. */
+    private record Imported(String database, String source, List<String> kept) {}
+
     @Command(
             name = "backup",
             description = {
@@ -62,7 +68,8 @@ public final class DbCommand extends CommandGroup {
             @Parameters(
                             paramLabel = "FILE",
                             description = "The new file, mode 0600; an existing one is replaced.")
-                    Path file)
+                    Path file,
+            @Mixin JsonOption json)
             throws IOException {
         Path target = OutputFile.ofDatabase(file);
         DataDirectory data = dataDir.withDatabase();
@@ -70,9 +77,12 @@ public final class DbCommand extends CommandGroup {
             throw new UserException(target + " is the database itself; name another file");
         }
         long reached = write(data, target, err());
-        out().println(
+        long bytes = Files.size(target);
+        json.text()
+                .println(
                         "%s: written up to entry %d, %s"
-                                .formatted(target, reached, Facts.size(Files.size(target))));
+                                .formatted(target, reached, Facts.size(bytes)));
+        json.print(new Written(target.toString(), reached, bytes));
     }
 
     /** Writes the whole state to a file; returns the last entry that it holds. */
@@ -99,7 +109,8 @@ public final class DbCommand extends CommandGroup {
             @Parameters(
                             paramLabel = "FILE",
                             description = "The new file; an existing one is replaced.")
-                    Path file)
+                    Path file,
+            @Mixin JsonOption json)
             throws IOException {
         Path target = OutputFile.ofDatabase(file);
         DataDirectory data = dataDir.withDatabase();
@@ -107,7 +118,9 @@ public final class DbCommand extends CommandGroup {
         if (!exportWithJournal(data, target)) {
             Backups.exportTo(data.database(), target);
         }
-        out().println(target + ": written, " + Facts.size(Files.size(target)));
+        long bytes = Files.size(target);
+        json.text().println(target + ": written, " + Facts.size(bytes));
+        json.print(new Written(target.toString(), null, bytes));
     }
 
     /**
@@ -166,30 +179,44 @@ public final class DbCommand extends CommandGroup {
                             description =
                                     "Take rows as they are, whoever wrote them, as one change of the"
                                             + " present state.")
-                    boolean acceptEdits)
+                    boolean acceptEdits,
+            @Mixin JsonOption json)
             throws IOException {
         Path source = file.toAbsolutePath().normalize();
         dataDir.locked(
                 data -> {
                     requireNoMember(data);
+                    List<String> kept = List.of();
                     if (acceptEdits && ReadOnlyJournal.isIn(data.journal())) {
-                        takeOver(data, source);
+                        takeOver(data, source, json.text());
                     } else {
-                        replace(data, source, acceptEdits);
+                        kept = replace(data, source, acceptEdits, json.text());
                     }
+                    json.print(new Imported(data.database().toString(), source.toString(), kept));
                 });
     }
 
-    private void replace(DataDirectory data, Path source, boolean acceptEdits) throws IOException {
+    /** Returns the names under which the former files are kept. */
+    private static List<String> replace(
+            DataDirectory data, Path source, boolean acceptEdits, PrintWriter text)
+            throws IOException {
         Instant now = Instant.now();
-        Backups.importFrom(source, data.database(), acceptEdits, now)
-                .ifPresent(kept -> out().println("kept the old database as " + kept));
+        List<String> kept = new ArrayList<>();
+        Optional<Path> database = Backups.importFrom(source, data.database(), acceptEdits, now);
+        if (database.isPresent()) {
+            text.println("kept the old database as " + database.get());
+            kept.add(database.get().toString());
+        }
         // The history in the old journal does not belong to this state.
         for (Path old : List.of(data.journal(), data.base())) {
-            DatedCopy.put(old, now)
-                    .ifPresent(kept -> out().println("kept " + old.getFileName() + " as " + kept));
+            Optional<Path> copy = DatedCopy.put(old, now);
+            if (copy.isPresent()) {
+                text.println("kept " + old.getFileName() + " as " + copy.get());
+                kept.add(copy.get().toString());
+            }
         }
-        out().println(data.database() + ": imported from " + source);
+        text.println(data.database() + ": imported from " + source);
+        return kept;
     }
 
     @Command(
@@ -224,7 +251,7 @@ public final class DbCommand extends CommandGroup {
             StoppedNode.open(data, out()::println).close();
             Backups.exportTo(data.database(), copy);
             openEditor(editor, copy);
-            takeOver(data, copy);
+            takeOver(data, copy, out());
         } finally {
             Backups.discard(copy);
         }
@@ -340,13 +367,14 @@ public final class DbCommand extends CommandGroup {
     }
 
     /** Takes the rows of an edited database, maybe its own, over into a stopped and locked node. */
-    private void takeOver(DataDirectory data, Path file) throws IOException {
+    private static void takeOver(DataDirectory data, Path file, PrintWriter text)
+            throws IOException {
         if (file.equals(data.database())) {
-            Recovery.withDefaults(data, out()::println).acceptEdits();
+            Recovery.withDefaults(data, text::println).acceptEdits();
             return;
         }
-        try (StoppedNode node = StoppedNode.open(data, out()::println)) {
-            node.importDatabase(file).forEach(line -> out().println(file + ": " + line));
+        try (StoppedNode node = StoppedNode.open(data, text::println)) {
+            node.importDatabase(file).forEach(line -> text.println(file + ": " + line));
         }
     }
 

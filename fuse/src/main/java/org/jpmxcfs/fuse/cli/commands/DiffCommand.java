@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.PastAccess;
 import org.jpmxcfs.fuse.cli.options.TreePath;
@@ -25,6 +27,7 @@ import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.TimeText;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.Timeline;
 import picocli.CommandLine.Command;
@@ -79,13 +82,34 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                     "Show passwords, priv and private keys also on a terminal; a pipe always gets them.")
     private boolean withPrivate;
 
+    @Mixin private JsonOption json;
+
+    /**
+     * A file for programs. A path and its size are null where the file did not exist.
+     *
+     * @param unified null with {@code --stat}
+     */
+    private record Differing(
+            String pathBefore,
+            String pathAfter,
+            Integer beforeBytes,
+            Integer afterBytes,
+            long added,
+            long removed,
+            String unified) {}
+
     private Subject subject; // null before it is read
+    private boolean hidesSecrets;
 
     @Override
     protected void run() throws IOException {
         Terminal terminal = Terminal.ofOutput();
+        boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
+        hidesSecrets = isScreen && !withPrivate;
         List<FileDifference> files = read();
-        if (files.isEmpty()) {
+        if (json.isWanted()) {
+            Comparison.withMigrations(files).stream().map(this::forPrograms).forEach(json::print);
+        } else if (files.isEmpty()) {
             note("nothing differs");
         } else if (isStat) {
             Facts.printTable(
@@ -95,14 +119,33 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                     "removed",
                     "file");
         } else {
-            boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
             files.stream()
-                    .map(isScreen && !withPrivate ? this::withoutSecrets : FileDifference::unified)
+                    .map(this::lines)
                     .flatMap(List::stream)
                     .map(terminal::diffLine)
                     // A program such as patch needs each byte.
                     .forEach(isScreen ? out::println : line -> out.print(line + "\n"));
         }
+    }
+
+    private Differing forPrograms(FileDifference file) {
+        Stat stat = Stat.of(file);
+        return new Differing(
+                file.before() == null ? null : Names.toText(file.pathBefore()),
+                file.after() == null ? null : Names.toText(file.pathAfter()),
+                file.before() == null ? null : file.before().length,
+                file.after() == null ? null : file.after().length,
+                stat.added,
+                stat.removed,
+                isStat
+                        ? null
+                        : lines(file).stream()
+                                .map(line -> line + "\n")
+                                .collect(Collectors.joining()));
+    }
+
+    private List<String> lines(FileDifference file) {
+        return hidesSecrets ? withoutSecrets(file) : file.unified();
     }
 
     /** A secret file is shown if it was asked for by its own path. */

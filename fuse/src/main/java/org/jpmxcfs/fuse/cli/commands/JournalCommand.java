@@ -2,11 +2,13 @@ package org.jpmxcfs.fuse.cli.commands;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
@@ -19,6 +21,8 @@ import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.JournalVerdict;
 import org.jpmxcfs.fuse.history.Refusals;
+import org.jpmxcfs.fuse.status.Quantity;
+import org.jpmxcfs.fuse.status.Unit;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -153,7 +157,7 @@ public final class JournalCommand extends CommandGroup {
                             .put("firstIndex", stat.firstIndex())
                             .put("lastIndex", stat.lastIndex())
                             .put("segments", stat.segments().size())
-                            .put("diskBytes", stat.diskBytes());
+                            .set("diskBytes", new Quantity(stat.diskBytes(), Unit.BYTES));
             if (stat.lastIndex() >= stat.firstIndex()) {
                 facts.put("oldestEntry", timeOf(stat.firstIndex(), journal));
                 facts.put("newestEntry", timeOf(stat.lastIndex(), journal));
@@ -218,21 +222,26 @@ public final class JournalCommand extends CommandGroup {
                         + " itself what it can without losing an entry."
             },
             footer = "  jpmxcfs journal verify || jpmxcfs journal repair")
-    void repair(@Mixin DataDirOption dataDir) throws IOException {
+    void repair(@Mixin DataDirOption dataDir, @Mixin JsonOption json) throws IOException {
         DataDirOption.requireJournal(dataDir.directory());
-        dataDir.locked(this::repair);
+        dataDir.locked(data -> json.print(repair(data, json.text())));
     }
 
-    private void repair(DataDirectory data) throws IOException {
+    private record Repaired(boolean repaired, String damage, List<String> kept) {}
+
+    private static Repaired repair(DataDirectory data, PrintWriter text) throws IOException {
         JournalConfig config = JournalConfig.of(data.journal(), BootId.read());
         Optional<Damage> damage = ChronicleJournal.summarize(config).damage();
         if (damage.isEmpty()) {
-            out().println(config.directory() + ": intact, nothing to repair");
-            return;
+            text.println(config.directory() + ": intact, nothing to repair");
+            return new Repaired(false, null, List.of());
         }
-        for (Path kept : ChronicleJournal.repair(config, InstantSource.system())) {
-            out().println("kept a damaged file as " + kept);
-        }
-        out().println(damage.get().sentence() + "; the journal now ends there");
+        List<String> kept =
+                ChronicleJournal.repair(config, InstantSource.system()).stream()
+                        .map(Path::toString)
+                        .toList();
+        kept.forEach(file -> text.println("kept a damaged file as " + file));
+        text.println(damage.get().sentence() + "; the journal now ends there");
+        return new Repaired(true, damage.get().sentence(), kept);
     }
 }

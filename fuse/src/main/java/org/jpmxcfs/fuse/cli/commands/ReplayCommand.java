@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -10,6 +11,7 @@ import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.history.Moment;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.TimeText;
+import org.jpmxcfs.log.model.Names;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +42,10 @@ public final class ReplayCommand extends PrintingCommand {
                             + " database that jpmxcfs and Proxmox's pmxcfs can start from.")
     private Path into;
 
+    @Mixin private JsonOption json;
+
+    private record Replayed(String into, long index, List<String> leftOut) {}
+
     @Override
     protected void run() throws IOException {
         boolean isDatabase = into.toString().endsWith(".db");
@@ -50,7 +56,9 @@ public final class ReplayCommand extends PrintingCommand {
                     isDatabase
                             ? new OpenPast.Copied(open.writeTo(target, to, progress), List.of())
                             : open.exportTo(target, "", to, progress);
-            out.println(target + ": the state after entry " + copied.index());
+            json.text().println(target + ": the state after entry " + copied.index());
+            List<String> leftOut = copied.leftOut().stream().map(Names::toText).sorted().toList();
+            json.print(new Replayed(target.toString(), copied.index(), leftOut));
             copied.requireWhole();
         }
     }

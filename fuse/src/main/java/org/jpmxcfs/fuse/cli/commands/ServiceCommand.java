@@ -32,6 +32,10 @@ public final class ServiceCommand extends CommandGroup {
     /** Property with the launcher's path, set by the launcher. */
     private static final String LAUNCHER = "jpmxcfs.launcher";
 
+    private record Installed(String unit, String program, boolean diverted) {}
+
+    private record Uninstalled(String uninstalled) {}
+
     /**
      * Does not start the daemon: pmxcfs may be mounted, and the administrator decides when to
      * replace it.
@@ -59,7 +63,8 @@ public final class ServiceCommand extends CommandGroup {
                                     "Make the command pmxcfs run jpmxcfs, by dpkg-divert, so"
                                             + " that recovery recipes and scripts start it; 'uninstall' gives"
                                             + " it back.")
-                    boolean diverts)
+                    boolean diverts,
+            @Mixin JsonOption json)
             throws IOException {
         Path root = system.path();
         ServiceUnit unit = new ServiceUnit(root, ServiceUnit.NAME);
@@ -73,23 +78,25 @@ public final class ServiceCommand extends CommandGroup {
             // Its history goes on here, from the first start of this service on.
             require(root, "disable", ServiceUnit.OBSERVER);
         }
-        out().printf(
-                        "installed %s, which runs %s%n",
-                        unit.file().map(Path::toString).orElse(ServiceUnit.NAME), program);
+        String file = unit.file().map(Path::toString).orElse(ServiceUnit.NAME);
+        json.text().printf("installed %s, which runs %s%n", file, program);
         BareDirectory bare = new BareDirectory(root);
         if (bare.protect()) {
-            out().printf("%s is write-protected while it is not mounted%n", bare.path());
+            json.text().printf("%s is write-protected while it is not mounted%n", bare.path());
         }
         if (diverts) {
             new Diversion(root).make(program);
-            out().printf(
+            json.text()
+                    .printf(
                             "%s now runs jpmxcfs; the original is %s%n",
                             Diversion.NAME, Diversion.ASIDE);
         }
-        out().println(
+        json.text()
+                .println(
                         isRunning
                                 ? "it starts with the system; now: systemctl restart jpmxcfs"
                                 : "it starts with the system; systemd is not running now");
+        json.print(new Installed(file, program.toString(), diverts));
     }
 
     // Refuses options with which the service would fail at its next start.
@@ -111,7 +118,7 @@ public final class ServiceCommand extends CommandGroup {
             name = "uninstall",
             description = "Stop the service and do not start it again; all data stays.",
             footer = "  jpmxcfs service uninstall")
-    void uninstall(@Mixin RootOption system) throws IOException {
+    void uninstall(@Mixin RootOption system, @Mixin JsonOption json) throws IOException {
         Path root = system.path();
         if (new ServiceUnit(root, ServiceUnit.NAME).file().isEmpty()) {
             throw new UserException(
@@ -127,8 +134,9 @@ public final class ServiceCommand extends CommandGroup {
         new BareDirectory(root).release();
         new Diversion(root).undo();
         delete(root, ServiceUnit.NAME); // last, so that an interrupted command can be run again
-        out().println("uninstalled " + ServiceUnit.NAME);
-        out().println("to continue the history beside pmxcfs: jpmxcfs observe --install");
+        json.text().println("uninstalled " + ServiceUnit.NAME);
+        json.text().println("to continue the history beside pmxcfs: jpmxcfs observe --install");
+        json.print(new Uninstalled(ServiceUnit.NAME));
     }
 
     @Command(

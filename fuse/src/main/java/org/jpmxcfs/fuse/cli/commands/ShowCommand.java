@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.PastAccess;
 import org.jpmxcfs.fuse.cli.options.TreePath;
@@ -54,36 +56,70 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
             description = "After this entry of the journal, or at this time: " + TimeText.FORMS)
     private Moment at;
 
+    @Mixin private JsonOption json;
+
+    /** What was at a path: a file has its content, a directory the nodes in it. */
+    private record Found(long index, PastNode node, List<Attributes> children) {}
+
+    /** The same for programs: a file has {@code text}, or {@code base64} if it is no UTF-8. */
+    private record Shown(String path, long index, String text, String base64, List<String> names) {}
+
     @Override
     protected void run() throws IOException {
-        print(read(), out);
+        Found found = read();
+        if (json.isWanted()) {
+            json.print(forPrograms(found));
+        } else {
+            print(found.node.content().orElseGet(() -> names(found.children)), out);
+        }
     }
 
-    private byte[] read() throws IOException {
+    private Found read() throws IOException {
         TreePath treePath = TreePath.of(path);
         DataDirectory data = dataDir.withJournalOf(treePath);
         try (ProgressLine progress = reading()) {
-            byte[] content = PastAccess.read(data, past -> read(data, past, progress));
-            if (RemovedContent.isIn(content)) {
+            Found found = PastAccess.read(data, past -> read(data, past, progress));
+            if (found.node.content().filter(RemovedContent::isIn).isPresent()) {
                 throw new UserException(
                         "%s: this content was removed from the history; 'jpmxcfs history PATH' says by whom"
                                 .formatted(Printable.path(treePath.name())));
             }
-            return content;
+            return found;
         }
     }
 
-    private byte[] read(DataDirectory data, OpenPast past, ProgressLine progress)
+    private Found read(DataDirectory data, OpenPast past, ProgressLine progress)
             throws IOException {
         long index = at.index(past.timeline());
         Subject subject = ViewAccess.subject(data, path, OptionalLong.of(index), progress);
         PastNode node = subject.at(past, index, progress);
         if (!node.isDirectory()) {
-            return node.content().orElseThrow();
+            return new Found(index, node, List.of());
         }
         try (PastState then = past.at(index, progress)) {
-            return names(then.list(node.path()));
+            return new Found(index, node, then.list(node.path()));
         }
+    }
+
+    private static Shown forPrograms(Found found) {
+        String name = Names.toText(found.node.path());
+        if (found.node.isDirectory()) {
+            List<String> names =
+                    found.children.stream()
+                            .map(
+                                    child ->
+                                            Names.toText(child.name())
+                                                    + (child.isDirectory() ? "/" : ""))
+                            .sorted()
+                            .toList();
+            return new Shown(name, found.index, null, null, names);
+        }
+        byte[] content = found.node.content().orElseThrow();
+        return Names.isText(content)
+                ? new Shown(
+                        name, found.index, new String(content, StandardCharsets.UTF_8), null, null)
+                : new Shown(
+                        name, found.index, null, Base64.getEncoder().encodeToString(content), null);
     }
 
     private static byte[] names(List<Attributes> entries) {

@@ -35,6 +35,10 @@ import picocli.CommandLine.Parameters;
 public final class StrayCommand extends CommandGroup {
     private record Found(String found, String file, long bytes) {}
 
+    private record Taken(String file, String outcome) {}
+
+    private record Dropped(String found, int files) {}
+
     @Command(
             name = "list",
             description = "List the files that were found in the mount point, by time.",
@@ -69,28 +73,39 @@ public final class StrayCommand extends CommandGroup {
             @Mixin FindOption find,
             @Mixin TreeMountOption mount,
             @Option(names = "--overwrite", description = "Replace files that differ.")
-                    boolean isOverwriting)
+                    boolean isOverwriting,
+            @Mixin JsonOption json)
             throws IOException {
         SharedFiles tree = mount.find().files();
         int left = 0;
+        int special = 0; // among those
         for (Path file : find.files()) {
-            String done = take(tree, find.directory().resolve(file), file, isOverwriting);
+            Path from = find.directory().resolve(file);
+            boolean isPlain = Files.isRegularFile(from, LinkOption.NOFOLLOW_LINKS);
+            String done = isPlain ? take(tree, from, file, isOverwriting) : "left";
+            special += isPlain ? 0 : 1;
             left += done.startsWith("left") ? 1 : 0;
-            out().printf("%-9s %s%n", done, "/" + file);
+            json.text().printf("%-9s %s%n", done, "/" + file);
+            json.print(new Taken(file.toString(), done));
         }
-        if (left > 0) {
+        if (left > special) {
             throw new UserException(
-                    "%s left out: different in the tree, or not plain files; compare them, or take them with --overwrite"
-                            .formatted(Plural.of(left, "file")));
+                    "%s left out: different in the tree; compare them, or take them with --overwrite"
+                            .formatted(Plural.of(left - special, "file")));
         }
-        out().printf("all is in the tree; 'jpmxcfs stray drop %s' deletes the copies%n", find.name);
+        if (special > 0) {
+            throw new UserException(
+                    "%s left out: the tree holds only plain files; 'jpmxcfs stray drop %s' deletes the copies"
+                            .formatted(Plural.of(special, "file"), find.name));
+        }
+        json.text()
+                .printf(
+                        "all is in the tree; 'jpmxcfs stray drop %s' deletes the copies%n",
+                        find.name);
     }
 
     private static String take(SharedFiles tree, Path from, Path file, boolean isOverwriting)
             throws IOException {
-        if (!Files.isRegularFile(from, LinkOption.NOFOLLOW_LINKS)) {
-            return "left";
-        }
         byte[] content = Files.readAllBytes(from);
         try {
             Optional<byte[]> there = tree.read(file.toString());
@@ -115,10 +130,11 @@ public final class StrayCommand extends CommandGroup {
             name = "drop",
             description = "Delete the files found at a time.",
             footer = "  jpmxcfs stray drop 2026-11-22T150405Z")
-    void drop(@Mixin FindOption find) throws IOException {
+    void drop(@Mixin FindOption find, @Mixin JsonOption json) throws IOException {
         int count = find.files().size();
         find.strayFiles().drop(find.name);
-        out().printf("%s: dropped, %s%n", find.name, Plural.of(count, "file"));
+        json.text().printf("%s: dropped, %s%n", find.name, Plural.of(count, "file"));
+        json.print(new Dropped(find.name, count));
     }
 
     private static final class FindOption {

@@ -34,10 +34,18 @@ import picocli.CommandLine.Parameters;
         footer = {"  jpmxcfs web", "  jpmxcfs web token add backup --read-only"})
 public final class WebCommand extends PrintingCommand {
     @Mixin private MountPointOption mountPoint;
+    @Mixin private JsonOption json;
+
+    private record Login(String url, long validSeconds) {}
 
     @Override
     protected void run() throws UserException {
-        out.println(loginLink(mountPoint.path()));
+        String link = loginLink(mountPoint.path());
+        if (json.isWanted()) {
+            json.print(new Login(link, OpenSecrets.CODE_VALID.toSeconds()));
+            return;
+        }
+        out.println(link);
         // Not on the output: scripts take that for the link.
         err.println(
                 "open it within %s minutes; it works once, and gives root access to the web UI"
@@ -71,6 +79,10 @@ public final class WebCommand extends PrintingCommand {
     static final class TokenCommand extends CommandGroup {
         private record Tokens(List<AccessTokens.Known> tokens) {}
 
+        private record Added(String name, boolean readOnly, String token) {}
+
+        private record Removed(String removed) {}
+
         @Command(
                 name = "add",
                 description = {
@@ -89,7 +101,8 @@ public final class WebCommand extends PrintingCommand {
                                         "Period of validity: 30m, 1h, 7d; up to 30d (default: until"
                                                 + " removed).")
                         Duration valid,
-                @Mixin TreeMountOption mount)
+                @Mixin TreeMountOption mount,
+                @Mixin JsonOption json)
                 throws IOException {
             if (!AccessTokens.NAME.matcher(name).matches()) {
                 throw new UserException(
@@ -97,7 +110,12 @@ public final class WebCommand extends PrintingCommand {
                                 .formatted(name));
             }
             Optional<Duration> validity = Optional.ofNullable(valid);
-            out().println(tokens(mount).add(name, isReadOnly, validity, new SecureRandom()));
+            String token = tokens(mount).add(name, isReadOnly, validity, new SecureRandom());
+            if (json.isWanted()) {
+                json.print(new Added(name, isReadOnly, token));
+            } else {
+                out().println(token);
+            }
         }
 
         @Command(
@@ -121,13 +139,15 @@ public final class WebCommand extends PrintingCommand {
                 footer = "  jpmxcfs web token remove backup")
         void remove(
                 @Parameters(paramLabel = "NAME", description = "Name of the token.") String name,
-                @Mixin TreeMountOption mount)
+                @Mixin TreeMountOption mount,
+                @Mixin JsonOption json)
                 throws IOException {
             if (!tokens(mount).remove(name)) {
                 throw new UserException(
                         "there is no token '%s'; 'jpmxcfs web token list' shows which there are"
                                 .formatted(name));
             }
+            json.print(new Removed(name));
         }
 
         private static AccessTokens tokens(TreeMountOption mount) throws UserException {

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cli.commands.cluster;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.ListenOptions;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
@@ -59,6 +61,19 @@ public final class ClusterCommand extends CommandGroup {
     private static final int FIRST_ID = 1;
     private static final Duration GONE_WITHIN = Duration.ofSeconds(30);
 
+    private record Created(String cluster, String node, List<String> addresses, int port) {}
+
+    /** An invitation has either its token, or the file that holds it. */
+    private record Invited(String node, long validSeconds, String token, String file) {}
+
+    private record Removed(String removed, boolean filesKept) {}
+
+    private record Left(String node, boolean purged) {}
+
+    private record Moved(String formerLeader) {}
+
+    private record Recovered(String cluster, String node, long index) {}
+
     @Command(
             name = "create",
             description = {
@@ -78,7 +93,8 @@ public final class ClusterCommand extends CommandGroup {
                     String name,
             @Mixin ListenOptions listen,
             @Mixin DataDirOption dataDir,
-            @Mixin NodeNameOption node)
+            @Mixin NodeNameOption node,
+            @Mixin JsonOption json)
             throws IOException {
         String nodeName = node.name();
         Optional<String> listenOn = listen.listenAddress();
@@ -93,14 +109,16 @@ public final class ClusterCommand extends CommandGroup {
                         ClusterFiles.in(data).listenOn(listenOn.get());
                     }
                 });
-        out().println(
+        json.text()
+                .println(
                         "%s is now cluster %s: address %s, port %d"
                                 .formatted(
                                         nodeName,
                                         name,
                                         String.join(" and ", addresses),
                                         self.port()));
-        out().println("mount it, then invite others with 'jpmxcfs cluster invite NODE'");
+        json.text().println("mount it, then invite others with 'jpmxcfs cluster invite NODE'");
+        json.print(new Created(name, nodeName, addresses, self.port()));
     }
 
     static void requireNoMember(DataDirectory data) throws IOException {
@@ -152,6 +170,8 @@ public final class ClusterCommand extends CommandGroup {
                                 + " print it).")
         private Path file;
 
+        @Mixin private JsonOption json;
+
         @ArgGroup private Kinds kinds = new Kinds();
 
         /** What the member will be there for; a node with a mount if nothing is said. */
@@ -183,10 +203,13 @@ public final class ClusterCommand extends CommandGroup {
                 createPrivate(OutputFile.of(file));
             }
             String token = invitation.open(valid).toText();
-            if (isPrinted) {
-                out.println(token);
-            } else {
+            if (!isPrinted) {
                 Files.writeString(file, token + "\n");
+                json.print(new Invited(node, valid.toSeconds(), null, file.toString()));
+            } else if (json.isWanted()) {
+                json.print(new Invited(node, valid.toSeconds(), token, null));
+            } else {
+                out.println(token);
             }
             // On standard error, because scripts read the token from standard output.
             err.println(
@@ -195,7 +218,8 @@ public final class ClusterCommand extends CommandGroup {
                                     Facts.duration(valid.toSeconds()),
                                     node,
                                     isPrinted
-                                            ? "TOKEN, with the line above as TOKEN"
+                                            ? "TOKEN, with the %s above as TOKEN"
+                                                    .formatted(json.isWanted() ? "token" : "line")
                                             : "--token-file=FILE, with a copy of " + file));
             invitation.warning().ifPresent(err::println);
         }
@@ -222,7 +246,8 @@ public final class ClusterCommand extends CommandGroup {
             footer = "  jpmxcfs cluster remove node4")
     void remove(
             @Parameters(paramLabel = "NODE", description = "Name of the node.") String node,
-            @Mixin MountPointOption mountPoint)
+            @Mixin MountPointOption mountPoint,
+            @Mixin JsonOption json)
             throws IOException {
         Path mount = mountPoint.path();
         MembershipFile file = new MembershipFile(LiveMount.served(mount).files());
@@ -235,7 +260,8 @@ public final class ClusterCommand extends CommandGroup {
                             .formatted(node, GONE_WITHIN.toSeconds()));
         }
         String rest = hasFiles ? "; its files in nodes/" + node + " stay until deleted" : "";
-        out().println(node + " is removed" + rest);
+        json.text().println(node + " is removed" + rest);
+        json.print(new Removed(node, hasFiles));
     }
 
     @Command(
@@ -260,15 +286,18 @@ public final class ClusterCommand extends CommandGroup {
                                             + " other files say of them.")
                     boolean purge,
             @Mixin DataDirOption dataDir,
-            @Mixin NodeNameOption node)
+            @Mixin NodeNameOption node,
+            @Mixin JsonOption json)
             throws IOException {
         DataDirectory data = dataDir.directory();
         String nodeName = node.nameIn(data);
-        new NodeSeparation(Path.of("/"), data, Instant.now(), out()::println)
+        new NodeSeparation(Path.of("/"), data, Instant.now(), json.text()::println)
                 .leave(nodeName, purge);
-        out().println(
+        json.text()
+                .println(
                         "%s is a node of its own now; if other members are left, run 'jpmxcfs cluster remove %1$s' there"
                                 .formatted(nodeName));
+        json.print(new Left(nodeName, purge));
     }
 
     @Command(
@@ -279,9 +308,12 @@ public final class ClusterCommand extends CommandGroup {
                         + "changes wait briefly, and none is lost. Stopping the node does the same."
             },
             footer = "  jpmxcfs cluster move-leader /etc/pve")
-    void moveLeader(@Mixin MountPointOption mountPoint) throws UserException {
-        LiveMount.served(mountPoint.path()).ask(new Request.MoveLeader());
-        out().println("another member leads now");
+    void moveLeader(@Mixin MountPointOption mountPoint, @Mixin JsonOption json)
+            throws UserException {
+        LiveMount mount = LiveMount.served(mountPoint.path());
+        mount.ask(new Request.MoveLeader());
+        json.text().println("another member leads now");
+        json.print(new Moved(mount.status().daemon().node()));
     }
 
     @Command(
@@ -299,36 +331,43 @@ public final class ClusterCommand extends CommandGroup {
                             description = "Confirm that the other nodes are lost (required).")
                     boolean isForced,
             @Mixin YesOption yes,
-            @Mixin DataDirOption dataDir)
+            @Mixin DataDirOption dataDir,
+            @Mixin JsonOption json)
             throws IOException {
-        dataDir.locked(data -> recover(data, yes));
+        dataDir.locked(data -> recover(data, yes, json));
     }
 
-    private void recover(DataDirectory data, YesOption yes) throws IOException {
+    private void recover(DataDirectory data, YesOption yes, JsonOption json) throws IOException {
         ForcedNewCluster forced = ForcedNewCluster.of(data);
-        warn(forced.old(), forced.lastIndex(), forced.committedIndex());
+        warn(forced.old(), forced.lastIndex(), forced.committedIndex(), json.text());
         yes.ask("Continue?");
         forced.carryOut(err()::println);
-        out().println(
+        json.text()
+                .println(
                         "%s is now a new cluster %s of its own; mount it, then invite the other nodes"
                                 .formatted(
                                         forced.old().link().nodeName(),
                                         forced.old().clusterName()));
+        json.print(
+                new Recovered(
+                        forced.old().clusterName(),
+                        forced.old().link().nodeName(),
+                        forced.lastIndex()));
     }
 
-    private void warn(ClusterIdentity old, long last, long committed) {
-        out().printf(
-                        "A new cluster %s is made of %s alone, with its tree as of entry %d.%n",
-                        old.clusterName(), old.link().nodeName(), last);
-        out().printf("- Changes that other nodes acknowledged after entry %d are lost.%n", last);
+    private static void warn(ClusterIdentity old, long last, long committed, PrintWriter text) {
+        text.printf(
+                "A new cluster %s is made of %s alone, with its tree as of entry %d.%n",
+                old.clusterName(), old.link().nodeName(), last);
+        text.printf("- Changes that other nodes acknowledged after entry %d are lost.%n", last);
         if (committed < last) {
-            out().printf(
-                            "- Entries after %d are kept, though they may never have been acknowledged.%n",
-                            committed);
+            text.printf(
+                    "- Entries after %d are kept, though they may never have been acknowledged.%n",
+                    committed);
         }
-        out().println(
-                        "- The other nodes must never run as the old cluster again: each has to leave it"
-                                + " and join this one.");
-        out().flush();
+        text.println(
+                "- The other nodes must never run as the old cluster again: each has to leave it"
+                        + " and join this one.");
+        text.flush();
     }
 }

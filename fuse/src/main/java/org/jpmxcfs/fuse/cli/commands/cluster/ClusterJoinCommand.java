@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.ListenOptions;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.RenumberOption;
@@ -89,9 +90,15 @@ final class ClusterJoinCommand extends PrintingCommand {
     @Mixin private YesOption yes;
     @Mixin private DataDirOption dataDir;
     @Mixin private NodeNameOption node;
+    @Mixin private JsonOption json;
+
+    /** {@code formerTree} is the directory of what was put aside; null if there was no tree. */
+    private record Joined(
+            String cluster, String node, long id, String address, int port, String formerTree) {}
 
     @Override
     protected void run() throws IOException {
+        out = json.text();
         if (replace && !renumber.ids().isEmpty()) {
             throw misuse("--replace brings no guests, so --renumber has no effect: leave one out");
         }
@@ -141,6 +148,14 @@ final class ClusterJoinCommand extends PrintingCommand {
                                 Integer.toUnsignedString(identity.link().nodeId()),
                                 identity.address(),
                                 identity.port()));
+        json.print(
+                new Joined(
+                        identity.clusterName(),
+                        nodeName,
+                        Integer.toUnsignedLong(identity.link().nodeId()),
+                        identity.address(),
+                        identity.port(),
+                        Files.exists(aside) ? aside.toString() : null));
     }
 
     private String tokenText() throws IOException {

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.TreeMountOption;
+import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cluster.membership.AddressChange;
 import org.jpmxcfs.fuse.cluster.membership.NewAddresses;
@@ -50,6 +52,10 @@ final class SetAddressesCommand extends PrintingCommand {
     private boolean isForced;
 
     @Mixin private TreeMountOption mountOption;
+    @Mixin private JsonOption json;
+
+    /** The members afterwards, as {@code cluster status} has them. */
+    private record Changed(List<OrderStatus.Member> members) {}
 
     @Override
     protected void run() throws IOException {
@@ -60,12 +66,15 @@ final class SetAddressesCommand extends PrintingCommand {
         Optional<SharedFiles> files = hasMount ? Optional.of(mount.files()) : Optional.empty();
         new AddressChange(new AskedDaemon(mount), files, REACHED_WITHIN, this::notice)
                 .carryOut(new NewAddresses(addresses), isForced);
-        out.println("corosync.conf has the new addresses, and the cluster has quorum with them");
+        notice("corosync.conf has the new addresses, and the cluster has quorum with them");
+        if (json.isWanted()) {
+            Facts.print(new Changed(new AskedDaemon(mount).status().members()), true, out);
+        }
     }
 
     private void notice(String line) {
-        out.println(line);
-        out.flush();
+        json.text().println(line);
+        json.text().flush();
     }
 
     private record AskedDaemon(LiveMount mount) implements AddressChange.Daemon {
