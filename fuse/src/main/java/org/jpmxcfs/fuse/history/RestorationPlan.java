@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.history;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.security.MessageDigest;
@@ -339,9 +338,6 @@ public final class RestorationPlan {
     private static String reason(IOException failure) {
         if (failure instanceof FileAlreadyExistsException) {
             return "this guest is configured elsewhere; move or delete that first";
-        }
-        if (failure.getCause() instanceof AccessDeniedException) {
-            return "not allowed: no quorum, or not root";
         }
         return failure instanceof FileSystemException refused && refused.getReason() != null
                 ? refused.getReason()

@@ -138,7 +138,7 @@ public final class EnrolmentClient {
                     .formatted(e.getMessage());
         }
         if (e instanceof EOFException || e instanceof SocketException) {
-            return "it closed the connection without an answer; its log says why";
+            return "it closed the connection without an answer; try it again when 'jpmxcfs health' there says OK";
         }
         if (e instanceof SSLException) {
             return "no " + Tls.PROTOCOL + " there; is this the port of jpmxcfs?";

@@ -13,8 +13,7 @@ public interface EnrolmentService {
     /**
      * Handles a request. Called by the loop thread: must not wait, and may complete the answer on
      * any thread. If the answer fails, is too large or takes longer than {@link
-     * LinkSettings#ENROLMENT_NANOS}, the reason is logged here and the client is referred to this
-     * log.
+     * LinkSettings#ENROLMENT_NANOS}, the client gets a refusal with that reason.
      *
      * @param request up to {@link #REQUEST_BYTES_MAX} bytes from an unauthenticated client
      * @return the answer, up to {@link #ANSWER_BYTES_MAX} bytes; a refusal is an answer, too

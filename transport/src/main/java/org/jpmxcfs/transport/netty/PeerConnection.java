@@ -539,7 +539,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
             }
             case ANSWERING -> {
                 if (ageNanos > LinkSettings.ENROLMENT_NANOS) {
-                    refuse("no answer in time; the log of this node says more");
+                    refuse(
+                            "it has no answer after %s; try it again when 'jpmxcfs health' there says OK"
+                                    .formatted(seconds(LinkSettings.ENROLMENT_NANOS)));
                 }
             }
             case OPEN -> probe(links.nanos);

@@ -195,7 +195,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
         if (!ofPmxcfs.isEmpty()) {
             out.println(
                     String.join(", ", ofPmxcfs)
-                            + ": runs pmxcfs, or has just joined and keeps it in its history");
+                            + ": not known to run jpmxcfs, so nothing is removed there");
         }
     }
 }

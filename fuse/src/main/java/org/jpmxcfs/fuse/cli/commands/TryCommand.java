@@ -113,7 +113,7 @@ public final class TryCommand extends PrintingCommand {
         Trial trial = trials.begin(Processes.self(), mount.status().daemon().node(), length, paths);
         if (!ofPmxcfs.isEmpty()) {
             err.println(
-                    "jpmxcfs: %s: runs pmxcfs, or has just joined; if a new corosync.conf cuts it off, copy the previous one to it"
+                    "jpmxcfs: %s: not known to run jpmxcfs; if a new corosync.conf cuts it off, copy the previous one to it"
                             .formatted(String.join(", ", ofPmxcfs)));
         }
         return trial;
@@ -130,12 +130,8 @@ public final class TryCommand extends PrintingCommand {
     }
 
     private void cancel(Trials trials) throws IOException {
-        Optional<Trial> undone = trials.undo();
-        if (undone.isEmpty()) {
-            throw new UserException(
-                    "no trial is pending, or another node is undoing it; see 'jpmxcfs try --status'");
-        }
-        print(undone.get(), undone.get().outcomeText());
+        Trial undone = trials.cancel();
+        print(undone, undone.outcomeText());
     }
 
     private void showStatus(LiveMount mount, Trials trials) throws IOException {

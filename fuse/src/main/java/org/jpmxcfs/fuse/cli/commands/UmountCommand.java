@@ -127,7 +127,7 @@ public final class UmountCommand extends PrintingCommand {
             return;
         }
         throw new UserException(
-                "%s is unmounted, but its daemon (process %d) has not stopped within %d s; look into the system log"
+                "%s is unmounted, but its daemon (process %d) has not stopped within %d s; 'kill -KILL %2$d' ends it, and its next start takes the changes from the journal"
                         .formatted(path, daemon.pid(), STOP_WITHIN.toSeconds()));
     }
 

@@ -247,7 +247,7 @@ public record LiveMount(Path point, NodeStatus status) {
 
     private static UserException silence(Path point, Duration waited, Throwable cause) {
         return new UserException(
-                "%s: its daemon does not answer within %d s; look into the system log, or take the mount away with 'jpmxcfs umount --lazy %1$s'"
+                "%s: its daemon does not answer within %d s; if it stays so, kill and start it again, or take the mount away with 'jpmxcfs umount --lazy %1$s'"
                         .formatted(point, waited.toSeconds()),
                 cause);
     }

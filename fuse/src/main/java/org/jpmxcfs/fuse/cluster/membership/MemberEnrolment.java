@@ -93,7 +93,9 @@ public record MemberEnrolment(
             return Answer.refused(refused.getMessage());
         } catch (RuntimeException defect) {
             LOG.error("a request of {} to join failed", from.getHostAddress(), defect);
-            return Answer.refused("an internal error; the log of " + own.nodeName() + " has more");
+            return Answer.refused(
+                    "an internal error on %s (%s); please report it"
+                            .formatted(own.nodeName(), defect.getClass().getSimpleName()));
         }
     }
 
@@ -199,18 +201,20 @@ public record MemberEnrolment(
 
     /** The command of the new node has checked this before. */
     private static void requireForm(Request request) throws UserException {
-        boolean isValid =
-                NodeName.isValid(request.node())
-                        && (request.address() == null || CorosyncConf.isAddress(request.address()))
+        require(NodeName.isValid(request.node()), "name");
+        require(
+                (request.address() == null || CorosyncConf.isAddress(request.address()))
                         && request.furtherAddresses().stream()
-                                .allMatch(other -> other != null && CorosyncConf.isAddress(other))
-                        && request.port() > 0
-                        && request.port() <= 65_535
-                        && request.nodeId() >= 0
-                        && request.nodeId() <= Limits.U32_MAX;
+                                .allMatch(other -> other != null && CorosyncConf.isAddress(other)),
+                "--address");
+        require(request.port() > 0 && request.port() <= 65_535, "--port");
+        require(request.nodeId() >= 0 && request.nodeId() <= Limits.U32_MAX, "--id");
+    }
+
+    private static void require(boolean isValid, String what) throws UserException {
         if (!isValid) {
             throw new UserException(
-                    "the name of the new node, its --address, --port or --id is not valid: choose another");
+                    "the %s of the new node is not valid: choose another".formatted(what));
         }
     }
 

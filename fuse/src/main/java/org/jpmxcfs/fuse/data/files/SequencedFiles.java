@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.mount.author.Processes;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -172,15 +173,24 @@ public final class SequencedFiles implements SharedFiles {
         return outcome;
     }
 
-    private static String describe(String path, Refusal refusal) {
+    private String describe(String path, Refusal refusal) {
         return switch (refusal) {
             case NO_QUORUM ->
                     "there is no quorum: start more nodes of the cluster, then try it again";
             case TIMED_OUT ->
                     "the cluster did not answer in time: look at 'jpmxcfs cluster status', then try"
                             + " it again";
-            case NO_SPACE -> "the tree or the disk is full: make room, then try it again";
+            case NO_SPACE ->
+                    isTreeFull()
+                            ? "the tree is full: delete files in it, then try it again"
+                            : "the disk is full: make room, then try it again";
             default -> Names.toText(path) + " cannot be changed (" + refusal + ")";
         };
+    }
+
+    private boolean isTreeFull() {
+        Tree present = tree.get();
+        return present.nodeCount() >= Limits.TREE_NODES_MAX
+                || present.totalBytes() > Limits.TREE_BYTES_MAX - Limits.FILE_BYTES_MAX;
     }
 }

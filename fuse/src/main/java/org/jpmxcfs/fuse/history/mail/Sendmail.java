@@ -43,7 +43,7 @@ public record Sendmail(Path program) {
         List<String> command = List.of(program.toString(), "-i", "-F", "jpmxcfs", "root");
         ProgramRun run = ProgramRun.withInput(command, mail.toString(), SECONDS_MAX);
         if (run.status() != 0) {
-            String reason = run.text().lines().findFirst().orElse("see the log of the mail server");
+            String reason = run.text().lines().findFirst().orElse("it gave no reason");
             throw new UserException(
                     "%s ended with exit status %d: %s"
                             .formatted(program, run.status(), Printable.line(reason)));

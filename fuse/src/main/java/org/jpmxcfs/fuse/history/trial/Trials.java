@@ -99,7 +99,7 @@ public final class Trials {
         }
         if (!records.lock.tryTake()) {
             throw new UserException(
-                    "another trial is being begun or undone; try it again, after two minutes if its process was killed");
+                    "another process holds the lock of trials; try it again, after two minutes if it was killed");
         }
         try {
             Optional<Found> last = records.find();
@@ -254,6 +254,18 @@ public final class Trials {
     public Optional<Trial> undo() throws IOException {
         Optional<Found> present = records.find();
         return present.isPresent() ? undoOnly(present.get().trial()) : Optional.empty();
+    }
+
+    /** As {@link #undo}, for a person: it says why there is nothing to undo. */
+    public Trial cancel() throws IOException {
+        Optional<Trial> undone = undo();
+        if (undone.isPresent()) {
+            return undone.get();
+        }
+        boolean isOpen = records.find().filter(found -> !found.stage().isLast()).isPresent();
+        throw new UserException(
+                (isOpen ? "another process is ending the trial" : "no trial is pending")
+                        + "; see 'jpmxcfs try --status'");
     }
 
     /** Does the same, unless another trial has taken the place of {@code due}. */

@@ -179,7 +179,7 @@ public final class Api implements Pages, AutoCloseable {
         if (login.isEmpty()) {
             throw Problem.unauthorized(
                     hasFailedOften,
-                    "this link was used already, or is older than 5 minutes; run 'jpmxcfs web' as"
+                    "this link is not valid: each works once, within 5 minutes; run 'jpmxcfs web' as"
                             + " root for a new one");
         }
         Authenticator.Session session = login.get().session();

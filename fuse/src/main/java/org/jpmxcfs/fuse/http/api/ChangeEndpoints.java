@@ -109,16 +109,12 @@ record ChangeEndpoints(ApiContext context, KeptHistory history) {
                         context.files().by(request.caller().by()),
                         () -> OpenPast.upTo(context.data(), context.tree().get().appliedIndex()),
                         InstantSource.system());
-        Optional<Trial> ended;
+        Trial trial;
         try {
-            ended = isKept ? Optional.of(trials.confirm()) : trials.undo();
+            trial = isKept ? trials.confirm() : trials.cancel();
         } catch (UserException none) {
             throw Problem.of(409, none.getMessage());
         }
-        if (ended.isEmpty()) {
-            throw Problem.of(409, "no trial is pending, or another node is undoing it");
-        }
-        Trial trial = ended.get();
         LOG.info(
                 "{} has ended the trial of {}: its changes are {}",
                 request.caller().name(),

@@ -76,8 +76,11 @@ final class ClusterCheck {
 
     private void checkVotes(List<ConfiguredCluster.Node> nodes) {
         long idCount = nodes.stream().map(ConfiguredCluster.Node::id).distinct().count();
-        if (Math.min(files.members().size(), idCount) < nodes.size()) {
-            addOfConf("two nodes have the same name or id");
+        if (files.members().size() < nodes.size()) {
+            addOfConf("two nodes have the same name");
+        }
+        if (idCount < nodes.size()) {
+            addOfConf("two nodes have the same id");
         }
         String conf = files.text(CONF);
         List<Integer> given = numbers("quorum_votes", conf);

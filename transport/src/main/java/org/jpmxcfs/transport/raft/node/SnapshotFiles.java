@@ -130,11 +130,13 @@ final class SnapshotFiles {
         }
         incomingChannel.force(true);
         long size = incomingChannel.size();
-        if (size != lastChunk.totalBytes()
-                || !Arrays.equals(digest(incoming), lastChunk.digest())) {
+        if (size != lastChunk.totalBytes()) {
             throw new IOException(
-                    "the snapshot that came has %d bytes of %d, or another checksum"
+                    "the snapshot that came has %d bytes of %d"
                             .formatted(size, lastChunk.totalBytes()));
+        }
+        if (!Arrays.equals(digest(incoming), lastChunk.digest())) {
+            throw new IOException("the snapshot that came has a wrong checksum");
         }
         return incoming;
     }

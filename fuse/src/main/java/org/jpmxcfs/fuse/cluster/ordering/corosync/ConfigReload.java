@@ -199,7 +199,7 @@ final class ConfigReload extends ConfigFollower {
             } catch (CorosyncCallException e) {
                 if (e.isInvalidParameter()) {
                     fail(
-                            "Corosync refuses %s with config_version %d, and its log says why: correct corosync.conf in the tree, and raise the number"
+                            "Corosync refuses %s with config_version %d as invalid: correct corosync.conf in the tree, and raise the number; 'journalctl -u corosync' names the setting"
                                     .formatted(copy.file(), comparison.treeVersion()));
                     return false;
                 }
