@@ -172,7 +172,7 @@ class HistoryIT {
     void shouldMountAPastStateReadOnlyBesideTheLiveOne() throws Exception {
         // given
         Files.writeString(daemon.mount(config), "cores: 1\n");
-        Files.createDirectory(daemon.mount("priv"));
+        Files.createDirectories(daemon.mount("priv"));
         Files.writeString(daemon.mount("priv/secret"), "s");
         Map<String, String> treeThen = tree(daemon.mount());
         long then = lastIndex();
