@@ -519,7 +519,9 @@ public final class CorosyncConf {
                 return node;
             }
         }
-        throw new CorosyncException("corosync.conf names no node " + name);
+        throw new CorosyncException(
+                "corosync.conf names no node %s; 'jpmxcfs cluster status' lists the members"
+                        .formatted(name));
     }
 
     public byte[] toBytes() {

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.TreeMountOption;
-import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cluster.membership.AddressChange;
 import org.jpmxcfs.fuse.cluster.membership.NewAddresses;
@@ -54,8 +54,8 @@ final class SetAddressesCommand extends PrintingCommand {
     @Mixin private TreeMountOption mountOption;
     @Mixin private JsonOption json;
 
-    /** The members afterwards, as {@code cluster status} has them. */
-    private record Changed(List<OrderStatus.Member> members) {}
+    /** The links of each member afterwards, as {@code cluster status} has them. */
+    private record Changed(Map<String, List<OrderStatus.Link>> links) {}
 
     @Override
     protected void run() throws IOException {
@@ -68,7 +68,12 @@ final class SetAddressesCommand extends PrintingCommand {
                 .carryOut(new NewAddresses(addresses), isForced);
         notice("corosync.conf has the new addresses, and the cluster has quorum with them");
         if (json.isWanted()) {
-            Facts.print(new Changed(new AskedDaemon(mount).status().members()), true, out);
+            Map<String, List<OrderStatus.Link>> links = new TreeMap<>();
+            new AskedDaemon(mount)
+                    .status()
+                    .members()
+                    .forEach(member -> links.put(member.name(), member.links()));
+            json.print(new Changed(links));
         }
     }
 
