@@ -21,8 +21,8 @@ import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PastFiles;
-import org.jpmxcfs.materializer.history.PastNode;
 import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Selection;
 import org.jpmxcfs.materializer.history.Timeline;
@@ -89,13 +89,15 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
                                 newestEdit(past, path, last, isWanted, progress) - 1);
         requireOrder(first, last);
         PastFiles pastFiles = new PastFiles(timeline, progress);
-        Optional<PastNode> before = pastFiles.underAnyName(path, first);
-        Optional<PastNode> after = pastFiles.underAnyName(path, last);
+        Optional<PathVersion> before = pastFiles.underAnyName(path, first);
+        Optional<PathVersion> after = pastFiles.underAnyName(path, last);
         if (Stream.of(before, after).flatMap(Optional::stream).noneMatch(isAt(path))) {
             requireKnown(past, path);
         }
         Comparison comparison = new Comparison(first, last, new ArrayList<>(), new ArrayList<>());
-        if (Stream.of(before, after).flatMap(Optional::stream).noneMatch(PastNode::isDirectory)) {
+        if (Stream.of(before, after)
+                .flatMap(Optional::stream)
+                .noneMatch(PathVersion::isDirectory)) {
             comparison.addFile(path, before, after, isWanted, bytesMax);
             return comparison;
         }
@@ -106,7 +108,7 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
         }
     }
 
-    private static Predicate<PastNode> isAt(String path) {
+    private static Predicate<PathVersion> isAt(String path) {
         return node -> node.path().equals(path);
     }
 
@@ -197,21 +199,21 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
 
     private void addFile(
             String path,
-            Optional<PastNode> before,
-            Optional<PastNode> after,
+            Optional<PathVersion> before,
+            Optional<PathVersion> after,
             Predicate<String> isWanted,
             long bytesMax) {
-        Predicate<PastNode> isShown = file -> isWanted.test(file.path());
-        byte[] old = before.filter(isShown).flatMap(PastNode::content).orElse(null);
-        byte[] now = after.filter(isShown).flatMap(PastNode::content).orElse(null);
+        Predicate<PathVersion> isShown = file -> isWanted.test(file.path());
+        byte[] old = before.filter(isShown).flatMap(PathVersion::content).orElse(null);
+        byte[] now = after.filter(isShown).flatMap(PathVersion::content).orElse(null);
         if (Arrays.equals(old, now)) {
             return;
         }
-        String pathAfter = after.map(PastNode::path).orElse(path);
+        String pathAfter = after.map(PathVersion::path).orElse(path);
         if ((old == null ? 0 : old.length) + (now == null ? 0 : now.length) > bytesMax) {
             further.add(pathAfter);
         } else {
-            String pathBefore = before.map(PastNode::path).orElse(path);
+            String pathBefore = before.map(PathVersion::path).orElse(path);
             files.add(new FileDifference(pathBefore, old, pathAfter, now));
         }
     }

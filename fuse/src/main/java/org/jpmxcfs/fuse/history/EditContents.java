@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jpmxcfs.materializer.history.PastFiles;
-import org.jpmxcfs.materializer.history.PastNode;
 import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
@@ -75,7 +75,7 @@ public final class EditContents {
 
     private static Versions single(Timeline timeline, ProgressListener progress) {
         PastFiles files = new PastFiles(timeline, progress);
-        return (path, index) -> files.at(path, index).flatMap(PastNode::content).orElse(null);
+        return (path, index) -> files.at(path, index).flatMap(PathVersion::content).orElse(null);
     }
 
     private static final class Replayed implements Versions {

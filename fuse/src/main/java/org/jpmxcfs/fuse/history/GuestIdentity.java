@@ -12,8 +12,8 @@ import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PastFiles;
-import org.jpmxcfs.materializer.history.PastNode;
 import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Selection;
 import org.jpmxcfs.materializer.history.Timeline;
@@ -91,9 +91,10 @@ public final class GuestIdentity {
         if (change.takeover() != null) {
             return Optional.empty();
         }
-        Optional<PastNode> file =
+        Optional<PathVersion> file =
                 new PastFiles(timeline, ProgressListener.NONE).at(change.place(), entry);
-        return GuestSettings.read(GuestPath.parse(change.place()), file.flatMap(PastNode::content));
+        return GuestSettings.read(
+                GuestPath.parse(change.place()), file.flatMap(PathVersion::content));
     }
 
     private List<PathChange> later() throws IOException {

@@ -18,7 +18,7 @@ import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.PastFiles;
-import org.jpmxcfs.materializer.history.PastNode;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.ContentRemoval;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -188,7 +188,7 @@ class KeptPastTest {
                         past ->
                                 new PastFiles(past.timeline(), ProgressListener.NONE)
                                         .at(FILE, index))
-                .flatMap(PastNode::content)
+                .flatMap(PathVersion::content)
                 .orElseThrow();
     }
 }

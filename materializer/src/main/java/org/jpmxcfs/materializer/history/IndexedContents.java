@@ -54,12 +54,12 @@ final class IndexedContents {
         return path == null
                 ? EMPTY
                 : read(timeline.historyIndex(), path, state.index(), inode)
-                        .flatMap(PastNode::content)
+                        .flatMap(PathVersion::content)
                         .orElse(EMPTY);
     }
 
     /** What was at a path below the root after an entry, which the index must cover. */
-    Optional<PastNode> read(HistoryIndex changes, String path, long index) throws IOException {
+    Optional<PathVersion> read(HistoryIndex changes, String path, long index) throws IOException {
         try {
             return read(changes, path, index, UNKNOWN_INODE);
         } catch (UncheckedIOException e) {
@@ -68,7 +68,7 @@ final class IndexedContents {
     }
 
     /** Goes back to where the whole content is known, then repeats the writes since. */
-    private Optional<PastNode> read(HistoryIndex changes, String path, long index, long inode)
+    private Optional<PathVersion> read(HistoryIndex changes, String path, long index, long inode)
             throws IOException {
         Deque<LocatedChange> writes = new ArrayDeque<>();
         String name = path;
@@ -79,7 +79,7 @@ final class IndexedContents {
                 return Optional.empty();
             }
             if (change.kind() == PathChange.Kind.MAKE_DIRECTORY) {
-                return Optional.of(new PastNode(path, Optional.empty()));
+                return Optional.of(new PathVersion(path, Optional.empty()));
             }
             if (change.takeover() != null) {
                 byte[] row = inode == UNKNOWN_INODE ? null : transferred(change).get(inode);
@@ -101,13 +101,13 @@ final class IndexedContents {
         return fromTree(timeline.baseIndex(), name, path, writes);
     }
 
-    private Optional<PastNode> file(String path, byte[] start, Deque<LocatedChange> writes)
+    private Optional<PathVersion> file(String path, byte[] start, Deque<LocatedChange> writes)
             throws IOException {
         byte[] content = start;
         for (LocatedChange write : writes) {
             content = after(content, write);
         }
-        return Optional.of(new PastNode(path, Optional.of(content)));
+        return Optional.of(new PathVersion(path, Optional.of(content)));
     }
 
     private byte[] after(byte[] before, LocatedChange located) throws IOException {
@@ -149,7 +149,7 @@ final class IndexedContents {
     }
 
     /** Begins with what had a name in the base, or after a transfer. */
-    private Optional<PastNode> fromTree(
+    private Optional<PathVersion> fromTree(
             long index, String name, String path, Deque<LocatedChange> writes) throws IOException {
         Tree tree = trees.get(index);
         if (tree == null) {
@@ -163,7 +163,7 @@ final class IndexedContents {
             return Optional.empty();
         }
         return node.isDirectory()
-                ? Optional.of(new PastNode(path, Optional.empty()))
+                ? Optional.of(new PathVersion(path, Optional.empty()))
                 : file(path, tree.content(node.inode()).toBytes(), writes);
     }
 }

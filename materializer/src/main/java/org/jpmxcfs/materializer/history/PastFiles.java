@@ -20,17 +20,17 @@ public final class PastFiles {
     }
 
     /** What was at a path after an entry; empty if nothing was. */
-    public Optional<PastNode> at(String path, long index) throws IOException {
+    public Optional<PathVersion> at(String path, long index) throws IOException {
         timeline.requireHeld(index);
         if (path.isEmpty()) {
-            return Optional.of(new PastNode(path, Optional.empty()));
+            return Optional.of(new PathVersion(path, Optional.empty()));
         }
         return contents.read(timeline.historyUpTo(index, progress).searched(), path, index);
     }
 
     /** As {@link #at}; else the file that had this path before, or has it later. */
-    public Optional<PastNode> underAnyName(String path, long index) throws IOException {
-        Optional<PastNode> here = at(path, index);
+    public Optional<PathVersion> underAnyName(String path, long index) throws IOException {
+        Optional<PathVersion> here = at(path, index);
         return here.isPresent() ? here : at(timeline.history(progress).nameAt(path, index), index);
     }
 }

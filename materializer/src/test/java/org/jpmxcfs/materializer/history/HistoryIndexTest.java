@@ -194,7 +194,7 @@ class HistoryIndexTest {
                 for (String path : PATHS) {
                     String which = "%s after entry %d, seed %d".formatted(path, index, seed);
                     Attributes expected = replayer.tree().find(path);
-                    Optional<PastNode> found = files.at(path, index);
+                    Optional<PathVersion> found = files.at(path, index);
                     assertEquals(expected != null, found.isPresent(), which);
                     if (expected != null) {
                         Content content = replayer.tree().content(expected.inode());
@@ -223,7 +223,7 @@ class HistoryIndexTest {
             CountedEntries counted = new CountedEntries(from.snapshot());
             try (Timeline past = Timeline.open(counted, from.id(), base, index)) {
                 // when
-                PastNode file = new PastFiles(past, ProgressListener.NONE).at("old", 777).get();
+                PathVersion file = new PastFiles(past, ProgressListener.NONE).at("old", 777).get();
                 // then
                 assertArrayEquals(new byte[] {1, 2, 3}, file.content().get());
                 assertEquals(1, counted.count());

@@ -27,7 +27,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.history.PastNode;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.tree.Attributes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,7 +59,7 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
     @Mixin private JsonOption json;
 
     /** What was at a path: a file has its content, a directory the nodes in it. */
-    private record Found(long index, PastNode node, List<Attributes> children) {}
+    private record Found(long index, PathVersion node, List<Attributes> children) {}
 
     /** The same for programs: a file has {@code text}, or {@code base64} if it is no UTF-8. */
     private record Shown(String path, long index, String text, String base64, List<String> names) {}
@@ -92,7 +92,7 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
             throws IOException {
         long index = at.index(past.timeline());
         Subject subject = ViewAccess.subject(data, path, OptionalLong.of(index), progress);
-        PastNode node = subject.at(past, index, progress);
+        PathVersion node = subject.at(past, index, progress);
         if (!node.isDirectory()) {
             return new Found(index, node, List.of());
         }

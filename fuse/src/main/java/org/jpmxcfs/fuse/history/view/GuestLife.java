@@ -9,7 +9,7 @@ import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.materializer.history.PastFiles;
-import org.jpmxcfs.materializer.history.PastNode;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -45,12 +45,12 @@ public record GuestLife(
     }
 
     /** Its configuration after an entry; empty if it was not there. */
-    public Optional<PastNode> fileAt(OpenPast past, long index, ProgressListener progress)
+    public Optional<PathVersion> fileAt(OpenPast past, long index, ProgressListener progress)
             throws IOException {
         if (!existsAt(index)) {
             return Optional.empty();
         }
-        Optional<PastNode> followed =
+        Optional<PathVersion> followed =
                 new PastFiles(past.timeline(), progress)
                         .underAnyName(path.toString(), index)
                         .filter(this::isConfiguration);
@@ -61,11 +61,11 @@ public record GuestLife(
         try (PastState then = past.at(index, progress)) {
             return Optional.ofNullable(then.guests().get(path.id()))
                     .map(GuestPath::toString)
-                    .map(name -> new PastNode(name, then.content(name)));
+                    .map(name -> new PathVersion(name, then.content(name)));
         }
     }
 
-    private boolean isConfiguration(PastNode node) {
+    private boolean isConfiguration(PathVersion node) {
         GuestPath other = GuestPath.parse(node.path());
         return other != null && other.id() == path.id() && !node.isDirectory();
     }
@@ -73,13 +73,13 @@ public record GuestLife(
     /** What happened to its configuration from one entry to another. */
     public FileDifference between(OpenPast past, long first, long last, ProgressListener progress)
             throws IOException {
-        Optional<PastNode> from = fileAt(past, first, progress);
-        Optional<PastNode> to = fileAt(past, last, progress);
+        Optional<PathVersion> from = fileAt(past, first, progress);
+        Optional<PathVersion> to = fileAt(past, last, progress);
         return new FileDifference(
-                from.map(PastNode::path).orElse(path.toString()),
-                from.flatMap(PastNode::content).orElse(null),
-                to.map(PastNode::path).orElse(path.toString()),
-                to.flatMap(PastNode::content).orElse(null));
+                from.map(PathVersion::path).orElse(path.toString()),
+                from.flatMap(PathVersion::content).orElse(null),
+                to.map(PathVersion::path).orElse(path.toString()),
+                to.flatMap(PathVersion::content).orElse(null));
     }
 
     /** Such as {@code vm 103 db}. */

@@ -6,7 +6,7 @@ import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.PastFiles;
-import org.jpmxcfs.materializer.history.PastNode;
+import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
 /** What a command is about: a path, or a guest. {@link GuestFinder#subject} finds it. */
@@ -16,7 +16,7 @@ public sealed interface Subject {
     String path();
 
     /** What it was after an entry; fails if it was not there. */
-    PastNode at(OpenPast past, long index, ProgressListener progress) throws IOException;
+    PathVersion at(OpenPast past, long index, ProgressListener progress) throws IOException;
 
     /** Whether an entry that changed its path may be about it, and not about another guest. */
     default boolean mayHave(long index) {
@@ -28,7 +28,7 @@ public sealed interface Subject {
         public static final Subject EVERYTHING = new OfPath("");
 
         @Override
-        public PastNode at(OpenPast past, long index, ProgressListener progress)
+        public PathVersion at(OpenPast past, long index, ProgressListener progress)
                 throws IOException {
             return new PastFiles(past.timeline(), progress)
                     .underAnyName(path, index)
@@ -44,7 +44,7 @@ public sealed interface Subject {
         }
 
         @Override
-        public PastNode at(OpenPast past, long index, ProgressListener progress)
+        public PathVersion at(OpenPast past, long index, ProgressListener progress)
                 throws IOException {
             return guest.fileAt(past, index, progress)
                     .orElseThrow(

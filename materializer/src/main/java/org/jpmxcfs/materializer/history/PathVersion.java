@@ -8,7 +8,7 @@ import java.util.Optional;
  * @param path where it was then
  * @param content empty for a directory
  */
-public record PastNode(String path, Optional<byte[]> content) {
+public record PathVersion(String path, Optional<byte[]> content) {
     public boolean isDirectory() {
         return content.isEmpty();
     }
