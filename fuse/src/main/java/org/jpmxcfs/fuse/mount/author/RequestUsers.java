@@ -95,14 +95,15 @@ public final class RequestUsers implements AutoCloseable {
     /**
      * A worker has made a change, which the tree has now.
      *
-     * @param path of the file; for a rename, the former one
+     * @param path of the file; for a rename, either of its two
      * @param afterIndex an entry before that of the change
      */
     public synchronized void changed(
             Author by, Mutation mutation, String path, long afterIndex, Mark mark) {
         String file = AtomicWrites.targetOf(path);
         boolean isCreation = mutation instanceof Mutation.Create;
-        boolean continues = !isCreation && !file.equals(path);
+        String source = mutation instanceof Mutation.Rename rename ? rename.from().path() : path;
+        boolean continues = !isCreation && AtomicWrites.isTemporary(source);
         boolean isNew = isCreation && tree.get().find(file) == null;
         long last = tree.get().appliedIndex();
         ApiPaths.of(file, isNew)

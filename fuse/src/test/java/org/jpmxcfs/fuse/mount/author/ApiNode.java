@@ -79,8 +79,8 @@ final class ApiNode implements AutoCloseable {
         long before = node.lastIndex();
         append(origin, by, mutation);
         if (origin == ID && by.isApiWorker()) {
-            Location at =
-                    mutation instanceof Mutation.Rename rename ? rename.from() : mutation.at();
+            // A mount names a rename by its target.
+            Location at = mutation instanceof Mutation.Rename rename ? rename.to() : mutation.at();
             users.changed(
                     by,
                     mutation,

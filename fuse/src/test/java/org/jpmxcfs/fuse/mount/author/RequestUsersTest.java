@@ -14,6 +14,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +135,23 @@ class RequestUsersTest {
         assertEquals(List.of(), node.history("--json", "--by=root"));
         assertEquals(1, node.history("--json", "--by=terraform@pve").size());
         assertTrue(node.history("--json").get(0).contains("\"PUT /access/acl\""));
+    }
+
+    @Test
+    void shouldNameTheUserOfAllStepsThatCreateAGuest() throws IOException {
+        // given
+        for (String directory : List.of("nodes", "nodes/a", "nodes/a/lxc")) {
+            node.change(1, Author.UNKNOWN, new Mutation.MakeDirectory(Location.of(directory)));
+        }
+        Author worker = new Author(0, Author.NO_LOGIN, 9, "pvedaemon worke");
+
+        // when
+        node.save(1, worker, "nodes/a/lxc/100.conf", "lock: create\n");
+        node.log(line("ann").replace("PUT", "POST").replace("/access/acl", "nodes/a/lxc"));
+        node.pass(20_000);
+
+        // then
+        assertTrue(users().endsWith(" ann"), users());
     }
 
     private void save(int worker) {
