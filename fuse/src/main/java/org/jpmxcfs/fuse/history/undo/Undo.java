@@ -213,7 +213,11 @@ public final class Undo {
     private Draft undo(Change change, Draft before, Set<Long> takenBack, Optional<String> named)
             throws IOException {
         Draft draft = new Draft(before);
+        boolean hasObjects = change.files().stream().anyMatch(file -> !file.objects().isEmpty());
         for (ChangedFile file : change.files()) {
+            if (hasObjects && file.isBlank()) {
+                continue; // a side effect, which Proxmox may have filled since
+            }
             LaterChanges later = new LaterChanges(view, versions, file, takenBack);
             new FileUndo(
                             change.head(),

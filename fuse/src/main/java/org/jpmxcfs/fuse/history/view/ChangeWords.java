@@ -103,7 +103,7 @@ public final class ChangeWords {
     private static List<Line> lines(Change change, boolean withQuiet) {
         List<Item> items = items(change);
         if (!withQuiet && items.size() > 1) {
-            items.removeIf(ChangeWords::isDefaultStorage);
+            items.removeIf(ChangeWords::isDefault);
         }
         Optional<Item> owner = owner(items);
         Set<String> belongings = new LinkedHashSet<>();
@@ -119,7 +119,7 @@ public final class ChangeWords {
                     && isSecretFile(item)
                     && change.head().takeover().isEmpty()) {
                 belongings.add("secret");
-            } else if (!hidesBlanks || !isBlank(item)) {
+            } else if (!hidesBlanks || !item.file().isBlank()) {
                 told.add(item);
             }
         }
@@ -201,10 +201,17 @@ public final class ChangeWords {
                         .allMatch(section -> Belongings.belongsTo(owner.key(), section));
     }
 
-    /** Proxmox has the storage {@code local} without a file, and writes it with the first other. */
-    private static boolean isDefaultStorage(Item item) {
+    /**
+     * Proxmox has one user and one storage without a file, and writes them with the first other.
+     */
+    private static boolean isDefault(Item item) {
+        if (item.file().pathBefore().isPresent()) {
+            return false;
+        }
+        if (item.key().equals(new ObjectKey(ObjectKind.USER, "root@pam"))) {
+            return true;
+        }
         return item.key().equals(new ObjectKey(ObjectKind.STORAGE, "local"))
-                && item.file().pathBefore().isEmpty()
                 && item.sections()
                         .get(0)
                         .setting("path")
@@ -215,15 +222,6 @@ public final class ChangeWords {
     /** An observer does not know the authors of other nodes, which are mostly Proxmox's. */
     private static boolean isByHand(Author by) {
         return by.isKnown() && ChangeGrouping.isByHand(by);
-    }
-
-    /** Whether it is a file that Proxmox creates, without anything in it, when it looks into it. */
-    private static boolean isBlank(Item item) {
-        ChangedFile file = item.file();
-        boolean isEmpty = ObjectFile.hasObjects(file.path()) && !file.hasOtherLines();
-        return item.sections().isEmpty()
-                && file.pathBefore().isEmpty()
-                && (isEmpty || file.path().equals("vzdump.cron"));
     }
 
     private static boolean isSecretFile(Item item) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 
 /**
  * What a change did to one file or directory. No other change touched it in between, so its two
@@ -51,6 +52,14 @@ public record ChangedFile(
     /** Its path, or both of a move. */
     public List<String> paths() {
         return Stream.concat(pathBefore.stream(), pathAfter.stream()).distinct().toList();
+    }
+
+    /** Whether it is a file that Proxmox creates, without anything in it, when it looks into it. */
+    public boolean isBlank() {
+        boolean isEmpty = ObjectFile.hasObjects(path()) && !hasOtherLines;
+        return objects.isEmpty()
+                && pathBefore.isEmpty()
+                && (isEmpty || path().equals("vzdump.cron"));
     }
 
     public boolean isOf(GuestLife life) {

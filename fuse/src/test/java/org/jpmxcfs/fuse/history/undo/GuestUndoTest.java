@@ -98,6 +98,25 @@ class GuestUndoTest {
     }
 
     @Test
+    void shouldLeaveTheEmptyFilesThatADestructionHasCreated() throws IOException {
+        bench.save(ON_A, "cores: 2\n");
+        long destruction =
+                bench.task(
+                        "anna@pve",
+                        "qmdestroy 103",
+                        files -> {
+                            files.replace("vzdump.cron", new byte[] {'\n'});
+                            files.delete(ON_A);
+                        });
+        bench.save("vzdump.cron", "0 2 * * * root vzdump --all 1\n");
+
+        bench.undo(destruction);
+
+        assertEquals("cores: 2\n", bench.text(ON_A));
+        assertContains("--all", bench.text("vzdump.cron"));
+    }
+
+    @Test
     void shouldBringADestroyedGuestBackWithAllThatBelongedToIt() throws IOException {
         long edit = prepareGuestWithBelongings();
         long destruction = destroyGuestWithBelongings();

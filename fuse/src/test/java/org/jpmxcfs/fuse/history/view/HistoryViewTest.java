@@ -259,13 +259,16 @@ class HistoryViewTest {
     }
 
     @Test
-    void shouldNotMentionTheStorageThatProxmoxHasWithoutAFile() throws IOException {
-        start = story.later(VIM).delete("storage.cfg").lastIndex();
+    void shouldNotMentionTheStorageAndTheUserThatProxmoxHasWithoutAFile() throws IOException {
+        start = story.later(VIM).delete("storage.cfg").delete("user.cfg").lastIndex();
 
         story.later(worker("ann@pve", "POST /storage"))
                 .save("storage.cfg", "dir: local\n\tpath /var/lib/vz\n\nnfs: nas\n\texport /a\n");
+        story.later(worker("ann@pve", "POST /pools"))
+                .save("user.cfg", "user:root@pam:1:0::::::\npool:prod::::\n");
 
-        assertEquals("ann@pve | storage nas: created (nfs)\n", told());
+        assertEquals(
+                "ann@pve | storage nas: created (nfs)\nann@pve | pool prod: created\n", told());
     }
 
     @Test
