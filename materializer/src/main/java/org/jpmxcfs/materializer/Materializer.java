@@ -433,6 +433,7 @@ public final class Materializer implements AutoCloseable {
     private void flushFailed(Throwable cause) {
         synchronized (lock) {
             schedule.failed();
+            flushing.wake(); // it finds nothing pending while another thread flushes
             failureCount++;
             if (lastError == null) {
                 LOG.error(
