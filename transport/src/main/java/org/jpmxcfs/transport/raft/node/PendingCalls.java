@@ -126,7 +126,7 @@ final class PendingCalls {
         taken.clear();
     }
 
-    /** Refuses the new calls instead of taking them. */
+    /** Refuses the new calls instead of taking them. Any thread, once the loop has ended. */
     void refuseNew(Refusal why) {
         isTakeDue.set(false);
         for (Call call = added.poll(); call != null; call = added.poll()) {

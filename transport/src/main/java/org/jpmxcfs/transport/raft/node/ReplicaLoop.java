@@ -147,7 +147,7 @@ final class ReplicaLoop {
     /** Passes a call to the loop, which answers it. */
     void submit(PendingCalls.Call call) {
         if (calls.add(call) && !execute(() -> guard(this::takeCalls))) {
-            call.answer(Outcome.refused(Refusal.IO_ERROR));
+            calls.refuseNew(Refusal.IO_ERROR); // also those that rely on this task
         }
     }
 
