@@ -49,6 +49,7 @@
     <selenium.version>4.55.0</selenium.version>
     <archunit.version>1.5.1</archunit.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <fray.version>0.9.2</fray.version>
     <jmh.version>1.37</jmh.version>
 
     <!-- Chronicle Queue reaches into the JDK; JDK 24 and later also ask before native access. -->
@@ -276,6 +277,23 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <!-- The controlled scheduler, without its command line. -->
+      <dependency>
+        <groupId>org.pastalab.fray</groupId>
+        <artifactId>fray-core</artifactId>
+        <version>${fray.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.github.ajalt.clikt</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.pastalab.fray</groupId>
+        <artifactId>fray-runtime</artifactId>
+        <version>${fray.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -52,6 +52,17 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the search for races. -->
+    <dependency>
+      <groupId>org.pastalab.fray</groupId>
+      <artifactId>fray-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pastalab.fray</groupId>
+      <artifactId>fray-runtime</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the torture: daemons and their clients. -->
     <dependency>
       <groupId>org.jpmxcfs</groupId>

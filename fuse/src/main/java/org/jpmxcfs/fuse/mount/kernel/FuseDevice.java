@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * The open {@code /dev/fuse} of one mount. Each read and write is one message; channels of the JDK
  * may split a message. Any thread may use it.
  */
-final class FuseDevice implements AutoCloseable {
+class FuseDevice implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FuseDevice.class);
     private static final String PATH = "/dev/fuse";
     private static final String NOTHING = "/dev/null";
@@ -48,7 +48,7 @@ final class FuseDevice implements AutoCloseable {
     private final UnansweredChanges unanswered;
     private final LongAdder notices = new LongAdder();
 
-    /** Uses an open descriptor, which is a socket in tests. */
+    /** Uses an open descriptor. Tests pass a socket, or replace the device by a model. */
     FuseDevice(int descriptor) {
         this(descriptor, UnansweredChanges.forgotten());
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.annotations.In;
 import jnr.ffi.annotations.Out;
@@ -83,26 +84,31 @@ final class FakeKernel implements AutoCloseable {
         socket = ends[0];
         device = new FuseDevice(ends[1]);
         notifier = new Notifier(device);
-        tree =
-                new ServedTree(
-                        changes,
-                        Optional.empty(),
-                        KernelVersion.RUNNING,
-                        settings -> {
-                            KernelCache cache =
-                                    new KernelCache(
-                                            settings.operations(),
-                                            NameCaching.PRESENT,
-                                            notifier,
-                                            nanos::get,
-                                            KillNotes.none());
-                            settings.tree().add(cache);
-                            settings.sequencer().onQuorumChange(cache::modesChanged);
-                            RequestThreads none = new RequestThreads(Path.of("/"), false);
-                            return new KernelMount(
-                                    settings, device, null, null, none, notifier, cache);
-                        });
+        tree = serve(changes, device, notifier, nanos::get);
         receiver = tree.served().new Receiver();
+    }
+
+    /** Serves an empty tree on a device, without threads that receive its requests. */
+    static ServedTree serve(
+            ChangeScope changes, FuseDevice device, Notifier notifier, LongSupplier nanoClock)
+            throws IOException {
+        return new ServedTree(
+                changes,
+                Optional.empty(),
+                KernelVersion.RUNNING,
+                settings -> {
+                    KernelCache cache =
+                            new KernelCache(
+                                    settings.operations(),
+                                    NameCaching.PRESENT,
+                                    notifier,
+                                    nanoClock,
+                                    KillNotes.none());
+                    settings.tree().add(cache);
+                    settings.sequencer().onQuorumChange(cache::modesChanged);
+                    RequestThreads none = new RequestThreads(Path.of("/"), false);
+                    return new KernelMount(settings, device, null, null, none, notifier, cache);
+                });
     }
 
     /** Lets time pass. */
@@ -253,8 +259,20 @@ final class FakeKernel implements AutoCloseable {
     }
 
     private void send(Opcode opcode, long node, long[] numbers, String... names) {
+        ByteBuffer message = message(opcode, ++requests, node, numbers, names);
+        send(Arrays.copyOf(message.array(), message.limit()));
+    }
+
+    private void send(byte[] message) {
+        SOCKETS.send(socket, message, message.length, 0);
+        receiver.answer(receiver.receive());
+    }
+
+    /** A request as the kernel writes it. */
+    static ByteBuffer message(
+            Opcode opcode, long unique, long node, long[] numbers, String... names) {
         ByteBuffer message = ByteBuffer.allocate(MESSAGE_BYTES_MAX).order(ByteOrder.nativeOrder());
-        message.putInt(0).putInt(opcode.number).putLong(++requests).putLong(node);
+        message.putInt(0).putInt(opcode.number).putLong(unique).putLong(node);
         message.position(FuseRequest.HEADER_BYTES);
         for (long number : numbers) {
             message.putLong(number);
@@ -262,13 +280,7 @@ final class FakeKernel implements AutoCloseable {
         for (String name : names) {
             message.put(name.getBytes(StandardCharsets.UTF_8)).put((byte) 0);
         }
-        message.putInt(0, message.position());
-        send(Arrays.copyOf(message.array(), message.position()));
-    }
-
-    private void send(byte[] message) {
-        SOCKETS.send(socket, message, message.length, 0);
-        receiver.answer(receiver.receive());
+        return message.putInt(0, message.position()).flip();
     }
 
     /** Sends any bytes as a request. Returns the beginning of the answer, if there is one. */
