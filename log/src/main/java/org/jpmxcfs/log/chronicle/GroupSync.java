@@ -161,9 +161,13 @@ final class GroupSync {
 
     /** Syncs unless the rule allows a delay. Returns after how many nanoseconds to look again. */
     private long syncIfDue() {
-        awaitBatch();
         long last = lastIndex.getAsLong();
-        long waitNanos = isBehind() ? remainingDelayNanos(last) : BackgroundTask.UNTIL_WOKEN;
+        if (syncedIndex < last) {
+            awaitBatch();
+            last = lastIndex.getAsLong();
+        }
+        long waitNanos =
+                syncedIndex < last ? remainingDelayNanos(last) : BackgroundTask.UNTIL_WOKEN;
         if (waitNanos <= 0) {
             try {
                 sync(last);
