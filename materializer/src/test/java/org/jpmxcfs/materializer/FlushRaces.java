@@ -59,6 +59,12 @@ final class FlushRaces {
         assertTrue(materializer.flushedIndex() <= journal.syncedIndex(), "ahead of the journal");
     }
 
+    private void keepReading() {
+        for (int i = 0; i < 10; i++) {
+            read();
+        }
+    }
+
     private void flush() throws IOException {
         long applied = materializer.tree().appliedIndex();
         materializer.flush();
@@ -76,7 +82,7 @@ final class FlushRaces {
 
     @Race(schedules = 12)
     void shouldStoreEachChangeAndShowNoOlderOne() throws Exception {
-        Racers.together(this::writeTwice, this::flush, this::read, this::read);
+        Racers.together(this::writeTwice, this::flush, this::keepReading);
 
         assertStoredSoon();
     }
@@ -95,9 +101,10 @@ final class FlushRaces {
         assertStoredSoon();
     }
 
-    private void readCut() throws IOException {
+    private void readCut() throws IOException, InterruptedException {
         long inode = materializer.tree().find(FILE).inode();
         try (StateCut cut = materializer.cut()) {
+            Thread.sleep(1); // a slow reader
             assertEquals(cut.index(), cut.nodes(Set.of(inode)).next().content().toBytes()[0]);
         }
     }

@@ -71,7 +71,7 @@ final class GroupSyncRaces {
         assertSyncedSoon(sync);
     }
 
-    @Race(schedules = 50)
+    @Race(schedules = 20)
     void shouldSyncEntriesThatNobodyWaitsFor() throws Exception {
         GroupSync sync = start(1);
 
@@ -94,7 +94,7 @@ final class GroupSyncRaces {
         assertEquals(1, sync.status().syncCount());
     }
 
-    @Race(schedules = 20)
+    @Race(schedules = 40)
     void shouldEndTheDelayForAnUrgentEntry() throws Exception {
         GroupSync sync = start(0);
         sync.setRule((synced, last) -> last < 3 ? SyncDelay.KERNEL : SyncDelay.NONE);

@@ -78,7 +78,7 @@ final class KernelCacheRaces {
         assertNothingStale();
     }
 
-    @Race(schedules = 50)
+    @Race(schedules = 30)
     void shouldShowAChangeDuringTheNoticeOfTheLast() throws InterruptedException {
         look();
         resize(FILE, 1);

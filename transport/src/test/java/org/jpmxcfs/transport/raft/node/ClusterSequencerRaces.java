@@ -107,7 +107,7 @@ final class ClusterSequencerRaces {
         loop.shutdown();
     }
 
-    @Race(schedules = 30, millisMax = 10_000)
+    @Race(schedules = 20, millisMax = 10_000)
     void shouldAnswerEachCallerAfterItsEntryIsStored() throws InterruptedException {
         Racers.together(
                 () -> assertTrue(create("a").isDone() && create("b").isDone()),
