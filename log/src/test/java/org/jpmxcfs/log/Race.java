@@ -10,8 +10,9 @@ import java.lang.annotation.Target;
  *
  * <p>It runs on a new instance each time, and must end all threads that it starts. The class is
  * initialized without the scheduler: static fields hold what is slow to make, or starts threads of
- * a library. The clock is simulated: it hardly moves while any thread can run, and otherwise jumps
- * to the next time-out.
+ * a library. Fray cannot run a {@code Semaphore} with several waiters, nor a thread that overrides
+ * {@code run}. The clock is simulated: it hardly moves while any thread can run, and otherwise
+ * jumps to the next time-out.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

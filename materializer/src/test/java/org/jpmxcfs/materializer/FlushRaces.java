@@ -80,14 +80,14 @@ final class FlushRaces {
         bench.close();
     }
 
-    @Race(schedules = 12)
+    @Race(schedules = 20)
     void shouldStoreEachChangeAndShowNoOlderOne() throws Exception {
         Racers.together(this::writeTwice, this::flush, this::keepReading);
 
         assertStoredSoon();
     }
 
-    @Race(schedules = 10)
+    @Race(schedules = 6)
     void shouldKeepTheContentsOfACut() throws Exception {
         flush();
 

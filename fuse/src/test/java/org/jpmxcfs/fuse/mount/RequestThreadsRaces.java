@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.Race;
@@ -28,8 +28,8 @@ final class RequestThreadsRaces {
     }
 
     private final BlockingQueue<Integer> requests = new LinkedBlockingQueue<>();
-    private final Semaphore mayAnswer = new Semaphore(0);
-    private final Semaphore answers = new Semaphore(0);
+    private final BlockingQueue<Integer> permits = new LinkedBlockingQueue<>(); // for slow ones
+    private final BlockingQueue<Integer> answers = new LinkedBlockingQueue<>();
 
     private final class Device implements RequestThreads.Receiver {
         private final RequestThreads threads;
@@ -55,14 +55,14 @@ final class RequestThreadsRaces {
         @Override
         public void answer(int request) {
             if (request == QUICK) {
-                mayAnswer.release(SLOW_PER_QUICK);
+                permits.addAll(Collections.nCopies(SLOW_PER_QUICK, SLOW));
             } else {
                 if (request == SLOW) {
                     threads.passTurn();
                 }
-                mayAnswer.acquireUninterruptibly();
+                Racers.unchecked(permits::take);
             }
-            answers.release();
+            answers.add(request);
         }
 
         @Override
@@ -75,7 +75,9 @@ final class RequestThreadsRaces {
 
         for (int i = 0; i < 2; i++) {
             requests.addAll(burst);
-            answers.acquire(burst.size());
+            for (int left = burst.size(); left > 0; left--) {
+                answers.take();
+            }
         }
         requests.add(GONE);
 
@@ -102,10 +104,10 @@ final class RequestThreadsRaces {
         List<Integer> sent = List.of(QUICK, SLOW, SLOW, QUICK);
         requests.addAll(sent);
         threads.start(0, () -> new Device(threads));
-        answers.acquire();
+        answers.take();
 
         assertTrue(threads.finish());
 
-        assertEquals(sent.size() - requests.size(), 1 + answers.availablePermits());
+        assertEquals(sent.size() - requests.size(), 1 + answers.size());
     }
 }
