@@ -90,7 +90,6 @@ final class Leader {
     void begin(Step step) {
         termState.lead();
         active = true;
-        peers.clear();
         backlog.clear();
         backlogBytes = 0;
         fastPeers.clear();

@@ -7,6 +7,7 @@ import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.witness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -52,6 +53,7 @@ class ElectionTest {
         assertTrue(grants(2, preVote(3)));
         assertTrue(grants(3, preVote(3)));
 
+        assertEquals(3, node.sentOne(3, Message.VoteReply.class).term());
         assertEquals(new Ballot(2, 0), node.ballot);
     }
 
@@ -195,6 +197,7 @@ class ElectionTest {
 
         node.receive(2, new Message.CampaignNow(2));
 
+        assertEquals(Role.CANDIDATE, node.role());
         assertEquals(
                 new Message.VoteRequest(3, 3, 2, false, true),
                 node.sentOne(3, Message.VoteRequest.class));
@@ -222,6 +225,28 @@ class ElectionTest {
         node.pass(TIMEOUT_NANOS);
 
         assertEquals(expected, node.role());
+    }
+
+    @Test
+    void shouldStopAtASecondLeaderOfOneTerm() {
+        node.receive(2, new Message.Heartbeat(3, 0, 4, 0));
+
+        assertThrows(
+                IllegalStateException.class,
+                () -> node.receive(3, new Message.Heartbeat(3, 0, 4, 0)));
+    }
+
+    @Test
+    void shouldForgetASilentLeaderInTimeAlthoughItWaitsForACandidate() {
+        node.receive(2, new Message.Heartbeat(2, 0, 3, 0));
+        node.pass(TIMEOUT_NANOS - 1);
+        assertTrue(grants(3, preVote(3)));
+        assertEquals(1, node.replica.restNanos(node.now));
+
+        node.pass(1);
+
+        assertEquals(Role.FOLLOWER, node.role());
+        assertEquals(0, node.replica.termState().leader());
     }
 
     private boolean grants(int candidate, Message.VoteRequest request) {

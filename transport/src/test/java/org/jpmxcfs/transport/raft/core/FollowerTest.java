@@ -66,6 +66,14 @@ class FollowerTest {
     }
 
     @Test
+    void shouldTakeAnEntryOfAnEarlierTermInThePlaceOfAWholeTerm() {
+        node.receive(LEADER, append(2, 1, 0, entry(3, 1), entry(4, 3)));
+
+        assertEquals(List.of(1L, 1L, 1L, 3L), node.storedTerms());
+        assertEquals(1, node.replica.log().termAt(3));
+    }
+
+    @Test
     void shouldKeepLaterEntriesWhenEarlierOnesComeAgain() {
         node.receive(LEADER, append(4, 2, 0, entry(5, 3), entry(6, 3)));
 

@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.raft.core;
 
 import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.PEER_INCARNATION;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.entry;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.witness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -171,6 +172,63 @@ class LeaderTest {
         node.take(new Input.DropAllowed(9));
         assertEquals(5, node.journal.firstKey());
         assertEquals(new SnapshotMetadata(4, 3, members(3)), node.replica.log().mark());
+    }
+
+    @Test
+    void shouldSendASnapshotInThePlaceOfDroppedEntriesAndThenGoOn() {
+        // given a follower that lacks dropped entries, and a first snapshot that fails
+        node.pass(RaftSettings.ELECTION_NANOS_MAX - 1);
+        node.acknowledgedBy(2).pass(1);
+        node.take(new Input.DropAllowed(4));
+        node.submit(1);
+        node.receive(3, new Message.AppendReply(3, false, 3, 0, 0, PEER_INCARNATION, false, 0));
+        node.take(new Input.SnapshotFailed());
+        assertEquals(List.of("snapshot"), node.effects);
+
+        // when
+        node.take(new Input.SnapshotTaken(4, 10, new byte[32]));
+        assertEquals(4, node.sentOne(3, Message.SnapshotChunk.class).mark().index());
+        node.receive(3, new Message.SnapshotReply(3, 4, 5, false, PEER_INCARNATION));
+        node.receive(3, new Message.SnapshotReply(3, 9, 5, false, PEER_INCARNATION));
+        assertEquals(List.of(), node.effects, "it is not installed yet");
+        node.receive(3, new Message.SnapshotReply(3, 4, 10, true, PEER_INCARNATION));
+
+        // then
+        assertEquals(
+                List.of(node.journal.get(5L)), node.sentOne(3, Message.Append.class).entries());
+    }
+
+    @Test
+    void shouldHaveNoMoreInFlightThanItsWindow() {
+        // given
+        int bytes = Weight.of(entry(1, 1));
+        RaftSettings small = new RaftSettings(bytes, 10, 2 * bytes, 10_000, 10_000, 10, 10);
+        node =
+                new DrivenReplica(small, Doubt.NONE, members(2), 1, 1, 2)
+                        .elected()
+                        .acknowledgedBy(2);
+        int count = 0;
+
+        // when
+        for (int i = 0; i < 4; i++) {
+            node.receive(2, forward(3));
+            count += node.sent(2, Message.Append.class).size();
+        }
+
+        // then
+        assertEquals(2, count);
+        node.acknowledge(2, 5);
+        assertEquals(1, node.sentOne(2, Message.Append.class).entries().size());
+    }
+
+    @Test
+    void shouldHaveQuorumOnlyOnceTheEntryThatOpensItsTermIsApplied() {
+        node = new DrivenReplica(members(3));
+        node.pass(TimeUnit.MINUTES.toNanos(1));
+        node.elected();
+        assertFalse(node.replica.isQuorate());
+
+        assertTrue(node.acknowledgedBy(2).replica.isQuorate());
     }
 
     @Test

@@ -1,10 +1,12 @@
 package org.jpmxcfs.transport.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Entry;
@@ -93,6 +95,96 @@ class LogTest {
                 assertEquals(expected, log.newestWithTermUpTo(most, i));
             }
         }
+    }
+
+    @Test
+    void shouldNotKeepEntriesInMemoryThatWereReplaced() {
+        // given
+        Log log = logWithEntriesOfTerm(1, 0);
+        Step step = new Step(0);
+        LongStream.rangeClosed(1, 3).forEach(index -> log.append(entry(index, 1), step));
+
+        // when, then
+        log.truncateFrom(3, step);
+        assertEquals(List.of(1L, 1L), terms(log.entries(1, ALL, ALL)));
+
+        log.restartAt(new SnapshotMetadata(0, 0, List.of()), step);
+        log.append(entry(1, 2), step);
+        assertEquals(List.of(2L), terms(log.entries(1, ALL, ALL)));
+    }
+
+    @Test
+    void shouldLimitABatchAndItsMemoryByBytes() {
+        // given three entries, which the disk shows with another term
+        int bytes = Weight.of(entry(1, 1));
+        RaftSettings small = new RaftSettings(ALL, ALL, ALL, 2 * bytes, ALL, ALL, ALL);
+        Log log = new Log(recovery(), disk, small);
+        for (int index = 1; index <= 3; index++) {
+            log.append(entry(index, 2), new Step(0));
+            onDisk.add(entry(index, 1));
+        }
+        assertEquals(2, log.entries(1, 2 * bytes, ALL).size());
+        assertEquals(1, log.entries(1, 1, ALL).size());
+
+        // when
+        log.trim();
+
+        // then
+        assertEquals(List.of(1L), terms(log.entries(1, ALL, ALL)));
+        assertEquals(List.of(2L, 2L), terms(log.entries(2, ALL, ALL)));
+    }
+
+    @Test
+    void shouldDeliverOnlyWhatIsCommitted() {
+        Log log = logWithEntriesOfTerm(1, 9);
+        log.commit(2);
+        assertEquals(2, log.takeUndelivered().size());
+
+        log.commit(3);
+
+        assertEquals(List.of(onDisk.get(2)), log.takeUndelivered());
+    }
+
+    @Test
+    void shouldKnowTermsAndMembersAfterADropAndAfterAStartFromItsOutline() {
+        // given entries that each open a term and add a member, of which the last is not committed
+        ReplicaRecovery recovery = recovery();
+        for (int i = 1; i <= 4; i++) {
+            recovery.accept(DrivenReplica.changed(i, i, CommitNoticeTest.members(i)));
+        }
+        Log log = new Log(recovery, disk, RaftSettings.defaults());
+        log.commit(3);
+
+        // when
+        log.dropUpTo(1, new Step(0));
+        LogOutline outline = log.outline();
+        ReplicaRecovery next = new ReplicaRecovery(Ballot.NONE, log.mark(), 1, 0, Doubt.NONE);
+        next.skip(outline);
+        Log restarted = new Log(next, disk, RaftSettings.defaults());
+
+        // then
+        assertEquals(3, outline.lastTerm());
+        assertEquals(CommitNoticeTest.members(3), restarted.membership().members());
+        for (int i = 1; i <= 3; i++) {
+            SnapshotMetadata mark = new SnapshotMetadata(i, i, CommitNoticeTest.members(i));
+            assertEquals(
+                    List.of(mark, mark, mark),
+                    List.of(log.markAt(i), outline.markAt(i), restarted.markAt(i)));
+        }
+    }
+
+    @Test
+    void shouldStopAtAGapAnEarlierTermAndACommitBeyondItsEnd() {
+        Step step = new Step(0);
+
+        assertThrows(
+                IllegalStateException.class,
+                () -> logWithEntriesOfTerm(2, 2).append(entry(4, 2), step));
+        assertThrows(
+                IllegalStateException.class,
+                () -> logWithEntriesOfTerm(2, 2).append(entry(3, 1), step));
+        assertThrows(IllegalStateException.class, () -> logWithEntriesOfTerm(2, 2).commit(3));
+        assertThrows(IllegalStateException.class, () -> recovery().accept(entry(2, 1)));
     }
 
     private Log logWithEntriesOfTerm(long term, int count) {

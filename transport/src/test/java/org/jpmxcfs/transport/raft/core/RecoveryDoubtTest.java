@@ -72,6 +72,17 @@ class RecoveryDoubtTest {
     }
 
     @Test
+    void shouldNotRelyOnTheWordOfALeaderOnceItHasOpenedATermItself() {
+        DrivenReplica node = inDoubt(Doubt.ANYTHING);
+        node.receive(2, new Message.Heartbeat(1, 0, 2, SELF_INCARNATION));
+        node.receive(2, new Message.CampaignNow(1));
+
+        node.receive(3, new Message.Append(2, 1, 1, 0, 2, 0, 0, List.of(entry(2, 2))));
+
+        assertEquals(Doubt.ANYTHING, node.replica.recoveryDoubt().doubt());
+    }
+
+    @Test
     void shouldHaveQuorumOnlyOnceItHasAppliedWhatEarlierStartsAskedFor() {
         DrivenReplica node = inDoubt(Doubt.NONE);
 

@@ -33,6 +33,7 @@ class SubmissionsTest {
 
         deliver(3, 7);
         assertEquals(List.of(), node.answered);
+        assertEquals(1, node.replica.requestCount());
 
         deliver(1, 7);
         deliver(1, 7);
@@ -127,6 +128,19 @@ class SubmissionsTest {
         node.pass(TIMEOUT_NANOS + RaftSettings.ELECTION_NANOS_MIN - 1);
 
         assertEquals(isDoubtful, node.refusals.containsKey(1L));
+    }
+
+    @Test
+    void shouldNotLetARequestWaitForAnElectionOfAMinority() {
+        DrivenReplica ofFive = new DrivenReplica(members(5));
+        ofFive.receive(2, heartbeat(1));
+        ofFive.pass(TIMEOUT_NANOS);
+        ofFive.submit(1);
+
+        ofFive.receive(3, new Message.VoteReply(2, true, true, false));
+        ofFive.pass(RaftSettings.ELECTION_NANOS_MIN);
+
+        assertEquals(Map.of(1L, Refusal.NO_QUORUM), ofFive.refusals);
     }
 
     /** The leader sends the entry of a request, and says that it is committed. */
