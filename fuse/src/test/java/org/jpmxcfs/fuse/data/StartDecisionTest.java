@@ -57,9 +57,9 @@ class StartDecisionTest {
         "13, CHANGED, WHOLE, -, -, AUTO, CHANGED_DATABASE, SINGLE, as it is",
         "13, CHANGED, WHOLE, a/2/n1+n2, a/2/n1+n2, AUTO, CHANGED_DATABASE, COROSYNC, as it is",
         "14, DAMAGED, WHOLE, a/2/n1+n2, a/2/n1+n2, AUTO, JOURNAL, COROSYNC, from the journal",
-        "15, DAMAGED, MISSING, -, -, AUTO, DATABASE, REFUSED, backup",
+        "15, DAMAGED, MISSING, -, -, AUTO, DATABASE, REFUSED, config.db is damaged",
         "15, DAMAGED, DAMAGED, -, a/2/n1+n2, AUTO, DATABASE, REFUSED, backup",
-        "15, MISSING, DAMAGED, -, -, AUTO, DATABASE, REFUSED, backup",
+        "15, MISSING, DAMAGED, -, -, AUTO, DATABASE, REFUSED, config.db is missing",
         "16, USABLE, WHOLE, a/2/n1+n2, a/3/n1+n2, LOCAL, DATABASE, SINGLE, alone",
         "17, MISSING, WHOLE, a/2/n1+n2, a/2/n1+n2, LOCAL, JOURNAL, SINGLE, from the journal",
         "17, MISSING, MISSING, -, a/2/n1+n2, LOCAL, EMPTY, SINGLE, empty tree",
@@ -134,11 +134,19 @@ class StartDecisionTest {
         assertTrue(Conf.ofHost(file).text().isPresent());
     }
 
+    @Test
+    void shouldNotTakeAFileOfTheMachineThatCannotBeReadForNone(@TempDir Path unreadable) {
+        assertTrue(Conf.ofHost(unreadable).namesOthers("n1"));
+    }
+
     private static void assertDecision(StartFacts found, Tree tree, Mode mode, String text) {
         StartDecision decision = StartDecision.of(found);
         assertEquals(mode, decision.mode(), decision::toString);
         assertEquals(tree, decision.tree(), decision::toString);
         assertTrue((decision.summary() + decision.warnings()).contains(text), decision::toString);
+        assertTrue(
+                decision.warnings().stream().allMatch(warning -> warning.contains(text)),
+                decision::toString);
     }
 
     private static StartFacts facts(
