@@ -349,6 +349,10 @@
           <configuration>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excluded}</excludedGroups>
+            <!-- Otherwise the reports only number the steps of a scenario. -->
+            <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
+              <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
+            </statelessTestsetReporter>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -478,6 +482,37 @@
                 <phase>none</phase>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Mutation testing of one package with its unit tests: see CONTRIBUTING.md. -->
+    <profile>
+      <id>mutants</id>
+      <activation>
+        <property>
+          <name>mutants</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <targetClasses>${mutants}.*</targetClasses>
+              <targetTests>${mutants}.*Test</targetTests>
+              <!-- The modules that are built on the way have none. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -52,7 +52,7 @@ public final class Steps {
             assertTimeoutPreemptively(TIME_MAX, step.getExecutable());
         } catch (TestAbortedException skipped) {
             throw skipped;
-        } catch (Exception | AssertionError failure) { // reports may only number the steps
+        } catch (Exception | AssertionError failure) { // the console only numbers the steps
             AssertionError named =
                     new AssertionError(step.getDisplayName() + ": " + failure, failure);
             onFailure.accept(named);
