@@ -56,13 +56,11 @@ final class Draft {
         return guests.holder(id).filter(guest -> !files.containsKey(guest.toString()));
     }
 
-    /** Gives a file a content, or deletes it. Returns whether that changes it. */
-    boolean put(String path, Optional<byte[]> content) throws IOException {
-        if (Versions.isSame(content(path), content)) {
-            return false;
+    /** Gives a file a content, or deletes it. */
+    void put(String path, Optional<byte[]> content) throws IOException {
+        if (!Versions.isSame(content(path), content)) {
+            files.put(path, content);
         }
-        files.put(path, content);
-        return true;
     }
 
     void putDirectory(String path, boolean exists) {

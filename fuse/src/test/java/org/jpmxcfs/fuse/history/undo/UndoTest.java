@@ -90,6 +90,12 @@ class UndoTest {
         bench.carryOut(bench.plan(undo -> undo.of(bad, new Subject.OfPath(state))));
 
         assertFalse(bench.tree().containsKey(state));
+
+        bench.save(state, "good");
+        long deletion = bench.task("ben@pve", "rm", files -> files.delete(state));
+        bench.carryOut(bench.plan(undo -> undo.of(deletion, new Subject.OfPath(state))));
+
+        assertEquals("good", bench.text(state));
     }
 
     @Test
@@ -347,6 +353,8 @@ class UndoTest {
         assertEquals(
                 List.of(last + " " + agent, first + " " + agent),
                 report.changes().stream().map(one -> one.number() + " " + one.user()).toList());
+        assertEquals(List.of(), report.notes());
+        assertEquals(List.of(), bench.preview(first));
         assertEquals(List.of(), bench.preview(last));
         assertEquals(List.of(), bench.plan(undo -> undo.ofAll(filter)).changes());
         assertEquals(List.of("datacenter: keyboard es -> de"), bench.preview(earlier));
