@@ -117,6 +117,24 @@ class ReferencesTest {
     }
 
     @Test
+    void shouldForgetWhatNamesAStorageThatGoesWithItsNode() throws IOException {
+        // given
+        Files.writeString(tree.resolve("user.cfg"), "pool:web:::only-b,tank:\n");
+        for (String guest : List.of("nodes/b/lxc/101.conf", "nodes/c/lxc/102.conf")) {
+            Files.createDirectories(tree.resolve(guest).getParent());
+            Files.writeString(tree.resolve(guest), "memory: 512\n");
+        }
+
+        // when
+        List<FileEdit> edits = References.without(files, List.of("b", "c"));
+
+        // then
+        assertEquals("pool:web:::tank:\n", after(edits).get("user.cfg"));
+        List<String> shown = edits.stream().flatMap(FileEdit::text).toList();
+        assertTrue(shown.contains("nodes/b: removed, with the guests 101"), shown::toString);
+    }
+
+    @Test
     void shouldForgetANodeAndItsGuests() throws IOException {
         // when
         Path guest = Files.createDirectories(tree.resolve("nodes/b/lxc")).resolve("101.conf");

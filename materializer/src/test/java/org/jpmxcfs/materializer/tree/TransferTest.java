@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
@@ -265,6 +266,39 @@ class TransferTest {
         // then
         assertEquals("ours", new String(content.toBytes(), StandardCharsets.US_ASCII));
         assertEquals("theirs", t.read("a"));
+    }
+
+    @Test
+    void shouldReleaseTheCachedContentOfAReplacedFile() {
+        // given
+        t.write("a", "ours");
+        t.flush();
+        t.read("a");
+        assertTrue(t.tree.cachedBytes() > 0);
+        other.write("a", "theirs");
+
+        // when
+        take();
+
+        // then
+        assertEquals(0, t.tree.cachedBytes());
+    }
+
+    @Test
+    void shouldKeepOfEachInodeOnlyTheLastPartAndTheCommonVersion() {
+        applyAll(
+                List.of(
+                        BEGUN,
+                        new Transfer.CommonVersion(7),
+                        directory(1, 0, "a"),
+                        new Transfer.Dropped(new long[] {1, 2}),
+                        directory(2, 0, "b")));
+
+        OpenTransfer open = t.tree.openTransfer();
+        assertEquals(BEGUN, open.begun());
+        assertEquals(7, open.partedVersion());
+        assertEquals(Set.of(1L), open.dropped());
+        assertEquals(Set.of(2L), open.rows().keySet());
     }
 
     private static void grow(TreeDriver driver, Random choice, int count, Random flushing) {

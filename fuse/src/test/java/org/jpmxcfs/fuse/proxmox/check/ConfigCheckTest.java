@@ -340,6 +340,38 @@ class ConfigCheckTest {
                 found);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ha/rules.cfg    | node-affinity: r;resources vm:100;nodes a;strict 1           | 0
+                    ha/rules.cfg    | node-affinity: r;resources vm:100;nodes a                    | 1
+                    ha/rules.cfg    | node-affinity: r;resources vm:100;nodes a,b;strict 1         | 1
+                    ha/rules.cfg    | node-affinity: r;resources vm:101;nodes a;strict 1           | 1
+                    ha/rules.cfg    | node-affinity: r;resources vm:100;nodes a;strict 1;disable 1 | 1
+                    ha/groups.cfg   | group: own;nodes a                                           | 1
+                    replication.cfg | local: 100-0;target b;disable 1                              | 1
+                    replication.cfg | local: 1000-0;target b                                       | 1
+                    """)
+    void shouldExcuseALocalDiskOnlyByARuleOrJobThatIsInEffect(
+            String path, String section, int count) throws Exception {
+        Map<String, String> texts =
+                Map.of(
+                        CorosyncConf.PATH,
+                        ProxmoxCluster.files().get(CorosyncConf.PATH),
+                        GUEST,
+                        "scsi0: zfs:vm-100-disk-0\n",
+                        "ha/resources.cfg",
+                        "vm: 100\n\tgroup own\n",
+                        "storage.cfg",
+                        "zfspool: zfs\n",
+                        path,
+                        section.replace(";", "\n\t") + "\n");
+
+        assertEquals(count, found(FindingCode.HA_LOCAL_DISK, texts).size());
+    }
+
     @Test
     void shouldShowWhatAFixChangesAndKeepWhatStillServes(@TempDir Path tree) throws Exception {
         Map<String, String> texts =

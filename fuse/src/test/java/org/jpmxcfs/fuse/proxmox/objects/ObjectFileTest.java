@@ -6,6 +6,7 @@ import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.VM;
 import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.read;
 import static org.jpmxcfs.fuse.proxmox.objects.SampleFiles.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +25,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ObjectFileTest {
@@ -265,6 +267,23 @@ class ObjectFileTest {
         ObjectFile file = read(VM, "name: db\n\n[PENDING]\ncores: 4\n\n[PENDING]\n");
 
         assertEquals("name: db\n", text(file.without(DB.withSection("pending"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "firewall/100.fw, [OPTIONS]|enable: 1, GUEST_FIREWALL",
+        "nodes/a/host.fw, [OPTIONS]|enable: 1, NODE_FIREWALL",
+        "nodes/a/config, wakeonlan: x, NODE",
+    })
+    void shouldKnowTheKindOfAFileByItsPath(String path, String text, ObjectKind kind) {
+        ObjectFile file =
+                ObjectFile.read(path, Optional.of(Names.toBytes(text.replace('|', '\n'))))
+                        .orElseThrow();
+
+        assertEquals(List.of(kind), file.objects().keySet().stream().map(ObjectKey::kind).toList());
+        assertTrue(ObjectFile.hasObjects(path));
+        assertFalse(ObjectFile.hasObjects(path + ".old"));
+        assertEquals(Optional.empty(), ObjectFile.read(path, Optional.of(new byte[1])));
     }
 
     private static ObjectFile undo(ObjectFile file, ObjectFile before, ObjectChange change) {
