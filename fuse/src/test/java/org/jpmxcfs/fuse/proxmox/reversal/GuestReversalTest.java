@@ -29,6 +29,8 @@ class GuestReversalTest {
                 "an unused one that it attached; cores: 1|unused3: $A|; cores: 1|scsi0: $A|; cores: 1|unused3: $A|; ''",
                 "options and size of a disk; scsi0: $A,size=1G|; scsi0: $A,ssd=1,size=2G|; scsi0: $A,size=2G|; ''",
                 "a disk that is named twice; cores: 1|scsi0: $A|scsi1: $A|; cores: 2|scsi0: $A|scsi1: $A|; cores: 1|scsi0: $A|scsi1: $A|; ''",
+                "a new disk beside an unused one; cores: 1|unused0: $B|; cores: 1|scsi0: $A|unused0: $B|; cores: 1|unused0: $B|unused1: $A|; ''",
+                "a new disk for one that it destroyed; scsi0: $X|; scsi0: $A|; scsi0: $A|; scsi0 does not come back",
                 "a CD; cores: 1|; cores: 1|ide2: $A,media=cdrom|; cores: 1|; ''",
                 "a deleted snapshot; cores: 1||[s]|snaptime: 1|; cores: 1|; cores: 1|; the snapshot s does not come back",
                 "an edited snapshot; cores: 1||[s]|cores: 1|snaptime: 1|; cores: 1||[s]|cores: 2|snapstate: delete|snaptime: 1|; cores: 1||[s]|cores: 1|snapstate: delete|snaptime: 1|; ''",
