@@ -32,6 +32,9 @@ public final class HistoryBenchmark implements Callable<Integer> {
     /** {@link LongHistory} writes each change in three entries, and after two the state of HA. */
     private static final double ENTRIES_A_CHANGE = 4.5;
 
+    /** At the default size. A time would find nothing in a directory that was kept. */
+    private static final long ENTRIES_AN_HOUR = 500;
+
     @Option(names = "--guests", description = "Guests (default: 10000).")
     private int guests = 10_000;
 
@@ -79,8 +82,12 @@ public final class HistoryBenchmark implements Callable<Integer> {
         return 0;
     }
 
+    private long entryCount() {
+        return (long) (changes * ENTRIES_A_CHANGE);
+    }
+
     private boolean writeJournal() {
-        String entries = "--entries=" + (long) (changes * ENTRIES_A_CHANGE);
+        String entries = "--entries=" + entryCount();
         return new CommandLine(new LongHistory())
                         .execute(data.toString(), entries, "--guests=" + guests, "--settings")
                 == 0;
@@ -101,7 +108,7 @@ public final class HistoryBenchmark implements Callable<Integer> {
         String id = Integer.toString(LongHistory.FIRST_GUEST + guest);
         table.line("%10s %7s  %s", "median ms", "lines", "command");
         measure(RUNS, "history", "-n", "50");
-        measure(RUNS, "history", "--since=-1h");
+        measure(RUNS, "history", "--since=" + (entryCount() - ENTRIES_AN_HOUR));
         measure(RUNS, "history", "--by=user3", "-n", "50");
         measure(RUNS, "history", id);
         measure(RUNS, "history", "guest-" + guest, "--setting=memory");
