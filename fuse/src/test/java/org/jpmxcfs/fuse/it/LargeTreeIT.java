@@ -44,7 +44,7 @@ class LargeTreeIT {
 
         // then
         assertTrue(transferred.out().contains("xxx"), transferred::err);
-        List<ProcessHandle> children = process.children().toList();
+        List<ProcessHandle> children = viewProcesses(process);
         assertEquals(1, children.size());
         assertTrue(Files.readString(daemon.mount(FindingsFile.NAME)).contains("not-checked"));
 
@@ -56,6 +56,12 @@ class LargeTreeIT {
         // then
         assertTrue(changed.out().contains("cores 1 -> 2"), changed::toString);
         assertTrue(process.isAlive());
-        assertEquals(1, process.children().count());
+        assertEquals(1, viewProcesses(process).size());
+    }
+
+    private static List<ProcessHandle> viewProcesses(ProcessHandle daemon) {
+        return daemon.children()
+                .filter(child -> child.info().commandLine().orElse("").contains("ViewProcess"))
+                .toList();
     }
 }

@@ -59,21 +59,31 @@ final class ViewProcess {
         if (process == null || !process.isAlive()) {
             process = start();
         }
-        Writer questions = process.outputWriter(StandardCharsets.UTF_8);
-        questions.write(lastIndex + "\n");
-        questions.flush();
-        String answer = process.inputReader(StandardCharsets.UTF_8).readLine();
-        if (answer == null) {
-            throw new UserException(
-                    "the process that keeps the view ended with exit status %d; it may lack memory"
-                            .formatted(process.onExit().join().exitValue()));
-        }
+        String answer = ask(lastIndex);
         Matcher positions = POSITIONS.matcher(answer);
         if (!positions.matches()) {
             throw new UserException(answer);
         }
         return new ViewProgress(
                 Long.parseLong(positions.group(1)), Long.parseLong(positions.group(2)), lastIndex);
+    }
+
+    private String ask(long lastIndex) throws UserException {
+        try {
+            Writer questions = process.outputWriter(StandardCharsets.UTF_8);
+            questions.write(lastIndex + "\n");
+            questions.flush();
+            String answer = process.inputReader(StandardCharsets.UTF_8).readLine();
+            if (answer != null) {
+                return answer;
+            }
+        } catch (IOException brokenPipe) {
+            end();
+        }
+        // Once it has its status, the next round starts another one.
+        throw new UserException(
+                "the process that keeps the view ended with exit status %d; it may lack memory"
+                        .formatted(process.onExit().join().exitValue()));
     }
 
     private Process start() throws IOException {
