@@ -30,6 +30,9 @@ public record AddressChange(
     public interface Daemon {
         OrderStatus status() throws IOException;
 
+        /** Whether it is of a version without {@link AddressProposals}, and only dials. */
+        boolean isOlder();
+
         /** See {@link AddressProposals#propose}. */
         void propose(Map<String, String> addresses) throws IOException;
 
@@ -51,6 +54,10 @@ public record AddressChange(
         if (before.inCluster().filter(cluster -> !cluster.isCorosync()).isEmpty()) {
             throw new UserException(
                     "this node is not in a Raft cluster; with Corosync, change /etc/corosync/corosync.conf on each node, raise its config_version, and restart Corosync");
+        }
+        if (daemon.isOlder()) {
+            carryOutUnchecked(wanted, before);
+            return;
         }
         daemon.propose(wanted.byName());
         try {
@@ -86,11 +93,7 @@ public record AddressChange(
     }
 
     private OrderStatus check(NewAddresses wanted, boolean isForced) throws IOException {
-        if (!Polling.await(within.multipliedBy(2), () -> daemon.status().cluster().quorate())) {
-            throw new UserException(
-                    "no quorum at the new addresses within %d s, and corosync.conf is unchanged; offline: %s; start jpmxcfs there, and check the addresses and the firewall"
-                            .formatted(within.toSeconds() * 2, offline(daemon.status())));
-        }
+        awaitQuorum();
         Check check =
                 Polling.until(
                         within,
@@ -105,11 +108,41 @@ public record AddressChange(
         return check.status();
     }
 
+    private void awaitQuorum() throws IOException {
+        if (!Polling.await(within.multipliedBy(2), () -> daemon.status().cluster().quorate())) {
+            throw new UserException(
+                    "no quorum at the new addresses within %d s, and corosync.conf is unchanged; offline: %s; start jpmxcfs there, and check the addresses and the firewall"
+                            .formatted(within.toSeconds() * 2, offline(daemon.status())));
+        }
+    }
+
     private static String offline(OrderStatus status) {
         return status.members().stream()
                 .filter(member -> !member.isLinked())
                 .map(OrderStatus.Member::name)
                 .collect(Collectors.joining(", "));
+    }
+
+    /** An older daemon has one link, and can use other addresses only in the place of its own. */
+    private void carryOutUnchecked(NewAddresses wanted, OrderStatus before) throws IOException {
+        if (files.isEmpty()) {
+            throw new UserException(
+                    "this member has no mount: run the command on a node that has one");
+        }
+        if (wanted.byName().values().stream().anyMatch(links -> links.contains(","))) {
+            throw new UserException(
+                    "the running daemon is older, and has only link 0; restart it with the installed version");
+        }
+        MembershipFile file = new MembershipFile(files.get());
+        wanted.applyTo(file.read()); // refuses before anything is changed
+        notices.accept("the running daemon is older, and does not try the addresses first");
+        if (before.cluster().quorate()) {
+            openFirewall(files.get(), wanted, before);
+        } else {
+            daemon.propose(wanted.byName());
+            awaitQuorum();
+        }
+        file.change(wanted::applyTo);
     }
 
     private void awaitEffect(NewAddresses wanted, OrderStatus checked) throws IOException {

@@ -166,6 +166,11 @@ class NewAddressesTest {
         AddressChange.Daemon daemon =
                 new AddressChange.Daemon() {
                     @Override
+                    public boolean isOlder() {
+                        return false;
+                    }
+
+                    @Override
                     public OrderStatus status() {
                         return first.member.status();
                     }

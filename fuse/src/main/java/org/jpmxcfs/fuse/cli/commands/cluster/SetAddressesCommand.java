@@ -64,15 +64,16 @@ final class SetAddressesCommand extends PrintingCommand {
                 mount.status().order().members().stream()
                         .noneMatch(member -> member.self() && member.kind() != null);
         Optional<SharedFiles> files = hasMount ? Optional.of(mount.files()) : Optional.empty();
-        new AddressChange(new AskedDaemon(mount), files, REACHED_WITHIN, this::notice)
+        AskedDaemon daemon = new AskedDaemon(mount);
+        new AddressChange(daemon, files, REACHED_WITHIN, this::notice)
                 .carryOut(new NewAddresses(addresses), isForced);
-        notice("corosync.conf has the new addresses, and the cluster has quorum with them");
+        notice(
+                daemon.isOlder()
+                        ? "corosync.conf has the new addresses; 'jpmxcfs cluster status' shows whether the members reach each other there"
+                        : "corosync.conf has the new addresses, and the cluster has quorum with them");
         if (json.isWanted()) {
             Map<String, List<OrderStatus.Link>> links = new TreeMap<>();
-            new AskedDaemon(mount)
-                    .status()
-                    .members()
-                    .forEach(member -> links.put(member.name(), member.links()));
+            daemon.status().members().forEach(member -> links.put(member.name(), member.links()));
             json.print(new Changed(links));
         }
     }
@@ -86,6 +87,11 @@ final class SetAddressesCommand extends PrintingCommand {
         @Override
         public OrderStatus status() throws IOException {
             return LiveMount.at(mount.point()).status().order();
+        }
+
+        @Override
+        public boolean isOlder() {
+            return mount.status().socket() == null;
         }
 
         @Override
