@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -57,12 +56,13 @@ final class OlderDaemon {
         return new Request.Done();
     }
 
-    /** The status file of a daemon that should have a socket is read-only. */
+    /** A daemon that should have a socket names it in its status. */
     private void requireOlder() throws IOException {
         Path status = mountPoint.resolve(MountPoints.STATUS_FILE);
         if (Files.exists(status)
-                && !Files.getPosixFilePermissions(status)
-                        .contains(PosixFilePermission.OWNER_WRITE)) {
+                && StatusJson.find(Files.readAllBytes(status), NodeStatus.class)
+                        .map(NodeStatus::socket)
+                        .isPresent()) {
             throw new RefusedException(
                     "nothing listens at %s, the socket of the daemon"
                             .formatted(DaemonSockets.of(mountPoint)),

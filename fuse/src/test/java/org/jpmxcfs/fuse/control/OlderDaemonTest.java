@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.log.util.RefusedException;
@@ -50,8 +49,7 @@ class OlderDaemonTest {
 
     @Test
     void shouldNotTakeADaemonThatHasLostItsSocketForAnOlderOne() throws IOException {
-        Path status = Files.createFile(mount.resolve(".jpmxcfs"));
-        Files.setPosixFilePermissions(status, PosixFilePermissions.fromString("r--r-----"));
+        Files.writeString(mount.resolve(".jpmxcfs"), "{\"socket\":{}}");
 
         String reason =
                 assertThrows(
