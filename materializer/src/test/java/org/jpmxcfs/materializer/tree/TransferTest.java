@@ -18,6 +18,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.Sha256;
 import org.junit.jupiter.api.Test;
 
@@ -299,6 +300,18 @@ class TransferTest {
         assertEquals(7, open.partedVersion());
         assertEquals(Set.of(1L), open.dropped());
         assertEquals(Set.of(2L), open.rows().keySet());
+    }
+
+    @Test
+    void shouldBeSealedByATreeThatIsSealed() {
+        other.mkdirs(TreePaths.OWN);
+        other.write(Tree.SEAL, "");
+        assertFalse(t.tree.isSealed());
+
+        take();
+
+        assertTrue(t.tree.isSealed());
+        assertEquals(Refusal.BUSY, t.create("a"));
     }
 
     private static void grow(TreeDriver driver, Random choice, int count, Random flushing) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.tree;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -207,5 +208,26 @@ class TreeTest {
         assertEquals("f", t.tree.find(Location.of("f")).name());
         assertNull(t.tree.content(0));
         assertNull(t.tree.content(12345));
+    }
+
+    @Test
+    void shouldListItsEntriesAndReadAFileThatIsOnlyInTheDatabase() {
+        // given
+        TreeDriver written = new TreeDriver();
+        written.mkdirs("d");
+        written.write("d/a", "text");
+        written.flush();
+
+        // when
+        Tree loaded = written.store.load(Tree.CACHE_BYTES_DEFAULT);
+
+        // then
+        assertEquals(List.of("d", "a"), loaded.entries().stream().map(Attributes::name).toList());
+        long file = loaded.find("d/a").inode();
+        assertTrue(loaded.isEvicted(file));
+        assertFalse(loaded.isEvicted(loaded.find("d").inode()));
+        assertEquals(4, loaded.content(Location.of("d/a")).size());
+        assertFalse(loaded.isEvicted(file));
+        assertNull(loaded.content(Location.of("d/missing")));
     }
 }
