@@ -110,7 +110,7 @@ final class FlushRaces {
     }
 
     /** A backup or a snapshot flushes on its own thread, while the disk is full for a moment. */
-    @Race(schedules = 20)
+    @Race(schedules = 40)
     void shouldRepeatAFlushThatFailedOnAnotherThread() throws Exception {
         flush();
         journal.failSyncs(true);

@@ -30,9 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs each {@link Race} with the same schedules every time, so that it cannot fail by chance.
- * {@code -Draces.times=N} tries N times as many, {@code -Draces.first=N} begins with another one,
- * and {@code -Draces.only=WORD} selects scenarios by class or name.
+ * Runs each {@link Race} with the same seeds every time, and with no limit in real time. {@code
+ * -Draces.times=N} tries N times as many, {@code -Draces.first=N} begins with another one, and
+ * {@code -Draces.only=WORD} selects scenarios by class or name.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RacesIT {
