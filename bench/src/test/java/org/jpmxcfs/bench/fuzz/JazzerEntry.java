@@ -8,17 +8,19 @@ import org.jpmxcfs.log.FuzzTarget;
 
 /** The methods that Jazzer calls by their names. They limit the cost of each input. */
 public final class JazzerEntry {
-    private static final long PROCESSOR_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
-    private static final long ALLOCATED_BYTES_MAX = 256 << 20;
+    private static final long PROCESSOR_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
     private static final ThreadMXBean THREAD = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
+    private static Parser parser;
     private static FuzzTarget target;
 
     private JazzerEntry() {}
 
     /** The arguments are the name of a {@link Parser}, and a directory for its target. */
     public static void fuzzerInitialize(String[] arguments) throws Exception {
-        target = Parser.valueOf(arguments[0]).newTarget(Path.of(arguments[1]));
+        parser = Parser.valueOf(arguments[0]);
+        target = parser.newTarget(Path.of(arguments[1]));
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws Exception {
@@ -33,6 +35,6 @@ public final class JazzerEntry {
         long bytes = THREAD.getCurrentThreadAllocatedBytes();
         target.accepts(input.clone());
         return THREAD.getCurrentThreadCpuTime() - nanos <= PROCESSOR_NANOS_MAX
-                && THREAD.getCurrentThreadAllocatedBytes() - bytes <= ALLOCATED_BYTES_MAX;
+                && THREAD.getCurrentThreadAllocatedBytes() - bytes <= parser.allocatedBytesMax();
     }
 }

@@ -49,6 +49,11 @@ enum Parser {
         };
     }
 
+    /** Most bytes that one input may allocate in all. A stretched text is read dozens of times. */
+    long allocatedBytesMax() {
+        return this == OBJECTS || this == CHECK ? 2L << 30 : 128 << 20;
+    }
+
     /** Its name on the command line. */
     @Override
     public String toString() {

@@ -316,6 +316,7 @@ final class FakeKernel implements AutoCloseable {
         notifier.stop(); // so that no thread uses the device any more
         receiver.close();
         device.close();
+        SOCKETS.close(device.descriptor()); // which the device keeps taken
         SOCKETS.close(socket);
     }
 }
