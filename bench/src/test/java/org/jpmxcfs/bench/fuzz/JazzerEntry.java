@@ -24,8 +24,11 @@ public final class JazzerEntry {
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws Exception {
-        // The first attempt also pays for the classes that are loaded and instrumented.
-        if (!isWithinLimits(input) && !isWithinLimits(input)) {
+        if (isWithinLimits(input)) {
+            return;
+        }
+        // The first attempt has also paid for the classes that were loaded and instrumented.
+        if (!isWithinLimits(input)) {
             throw new AssertionError(input.length + " bytes take too much time or memory");
         }
     }

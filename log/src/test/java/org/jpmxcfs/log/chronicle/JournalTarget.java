@@ -50,10 +50,11 @@ public final class JournalTarget implements FuzzTarget {
         List<byte[]> seeds = new ArrayList<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             RandomEntries entries = new RandomEntries(new SplittableRandom(seed));
-            ByteBuffer journal = littleEndian(new byte[16 << 10]);
+            byte[] bytes = new byte[16 << 10];
+            ByteBuffer journal = littleEndian(bytes);
             putSegment(1, entries, journal);
             putSegment(2, entries, journal);
-            seeds.add(Arrays.copyOf(journal.array(), journal.position()));
+            seeds.add(Arrays.copyOf(bytes, journal.position()));
         }
         return seeds;
     }

@@ -11,7 +11,6 @@ import io.netty.handler.codec.DecoderException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jpmxcfs.log.FuzzTarget;
@@ -117,6 +116,8 @@ public final class FrameTarget implements FuzzTarget {
 
     private byte[] encode(Frame frame) {
         ByteBuffer encoded = codec.encode(frame);
-        return Arrays.copyOfRange(encoded.array(), FrameCodec.LENGTH_BYTES, encoded.limit());
+        byte[] body = new byte[encoded.limit() - FrameCodec.LENGTH_BYTES];
+        encoded.get(FrameCodec.LENGTH_BYTES, body);
+        return body;
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.reversal.ConflictException;
 import org.jpmxcfs.fuse.proxmox.reversal.FileReversal;
@@ -73,9 +72,9 @@ public final class ObjectsTarget implements FuzzTarget {
     }
 
     /** An edit reads its result back itself, and refuses if that differs. */
-    private static void edit(Supplier<ObjectFile> edit) {
+    private static void edit(Runnable edit) {
         try {
-            edit.get();
+            edit.run();
         } catch (IllegalArgumentException refused) {
             assertEquals(IllegalArgumentException.class, refused.getClass());
         }

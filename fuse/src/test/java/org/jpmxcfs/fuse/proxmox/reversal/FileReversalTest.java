@@ -126,7 +126,7 @@ class FileReversalTest {
     }
 
     private static String rules(String ports) {
-        return "[RULES]|" + ports.replaceAll(".", "IN ACCEPT -dport $0|");
+        return "[RULES]|" + ports.replaceAll("\\d", "IN ACCEPT -dport $0|");
     }
 
     private static String reversed(String path, String before, String after, String present)
