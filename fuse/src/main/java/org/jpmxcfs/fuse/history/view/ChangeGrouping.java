@@ -123,9 +123,9 @@ final class ChangeGrouping {
     }
 
     private boolean mayContinue(OpenChange change, FileStep file) {
-        PathState left = change.paths.get(file.path());
-        boolean isNextGuest = left == PathState.NOTHING && GuestPath.parse(file.path()) != null;
-        return left == null || (byPath.get(file.path()) == change && !isNextGuest);
+        String path = file.path();
+        return !change.paths.containsKey(path)
+                || (byPath.get(path) == change && !change.hasDestroyedGuestAt(path));
     }
 
     private static boolean belongTogether(OpenChange change, Step step) {

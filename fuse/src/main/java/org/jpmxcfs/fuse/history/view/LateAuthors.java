@@ -79,7 +79,10 @@ final class LateAuthors {
         }
     }
 
-    /** Whether both are readable, and no other change touched one of their files in between. */
+    /**
+     * Whether both are readable, no other change touched one of their files in between, and each
+     * file stays that of one guest.
+     */
     private boolean mayJoin(OpenChange first, OpenChange next) throws IOException {
         long between =
                 database.number(
@@ -93,6 +96,7 @@ final class LateAuthors {
                         next.id);
         return between == 0
                 && first.id < next.id
+                && next.paths.keySet().stream().noneMatch(first::hasDestroyedGuestAt)
                 && first.opaquePaths.isEmpty()
                 && next.opaquePaths.isEmpty();
     }

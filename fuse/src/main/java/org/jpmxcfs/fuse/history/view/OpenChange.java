@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /** A recent change, which further steps may continue. */
 final class OpenChange {
@@ -44,6 +45,11 @@ final class OpenChange {
         this.id = id;
         this.origin = origin;
         this.isTakeover = isTakeover;
+    }
+
+    /** Whether a later version of this file belongs to the next guest, and so to another change. */
+    boolean hasDestroyedGuestAt(String path) {
+        return paths.get(path) == PathState.NOTHING && GuestPath.parse(path) != null;
     }
 
     void attributeTo(Author author) {

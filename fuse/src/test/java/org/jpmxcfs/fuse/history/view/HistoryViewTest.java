@@ -238,6 +238,17 @@ class HistoryViewTest {
     }
 
     @Test
+    void shouldNotJoinTheEndOfAGuestWithTheNextOfItsId() throws IOException {
+        story.later(worker("", "")).delete(vm("node2", 104)).save(vm("node2", 104), "name: next\n");
+
+        story.name(start + 1, story.lastIndex(), "ben@pve");
+
+        assertEquals(
+                "ben@pve | vm 104 web: destroyed\nben@pve | vm 104 next: created on node2\n",
+                told());
+    }
+
+    @Test
     void shouldNotMentionFilesThatProxmoxSavesWithoutChangingThem() throws IOException {
         story.later(story.task("ann@pve", "qmdestroy 104"))
                 .save("replication.cfg", "")
