@@ -96,6 +96,13 @@ public final class FuseTarget implements FuzzTarget {
                 readBack(kernel, request, message);
             }
         }
+        // No answer would show an exception of its handler.
+        if (isRequest && request.opcode() == Opcode.BATCH_FORGET) {
+            for (int i = 0; i < request.forgetCount(); i++) {
+                request.forgetNode(i);
+                request.forgotten(i);
+            }
+        }
         if (isRequest && request.opcode() == Opcode.INIT) {
             Negotiation.with(request).put(new Reply(ByteBuffer.allocate(1 << 10), 0), 4096);
         }
