@@ -202,7 +202,8 @@ public record Reference(String file, Pattern place, Target target, IfGone ifGone
 
     /** An option of the backup jobs of older versions. */
     private static Reference cron(String form, Target target, IfGone ifGone) {
-        Pattern place = Pattern.compile("\\s+" + form + "(?=\\s|$)");
+        // Tried only where blanks begin, or a long run of them would be read again from each.
+        Pattern place = Pattern.compile("(?<!\\s)\\s++" + form + "(?=\\s|$)");
         return new Reference("vzdump.cron", place, target, ifGone);
     }
 }

@@ -35,7 +35,7 @@ final class SyntaxCheck {
     private static final Set<String> WITH_BLANK_LINES =
             Set.of("notifications.cfg", "sdn/fabrics.cfg");
 
-    private static final Pattern HEADER = Pattern.compile("\\S+:\\s*(\\S+)\\s*");
+    private static final Pattern HEADER = Pattern.compile("\\S+:\\s*+(\\S++)\\s*+");
     private static final Pattern HEADER_WITHOUT_TYPE = Pattern.compile("(\\S+)\\s*");
     private static final Pattern PROPERTY = Pattern.compile("(?s)\\s+(\\S+).*");
     private static final Pattern STORAGE_ID = Pattern.compile("(?i)[a-z][a-z0-9._-]*[a-z0-9]");

@@ -452,7 +452,9 @@ class ConfigCheckTest {
                         "vzdump.cron",
                                 "0 3 * * 6 root vzdump"
                                         + " 7001".repeat(count)
-                                        + " 9999 --quiet 1\n",
+                                        + " 9999"
+                                        + " ".repeat(10 * count)
+                                        + "--quiet 1\n",
                         "nodes/berlin/qemu-server/7001.conf",
                                 "scsi0: "
                                         + "a=1,".repeat(count)
