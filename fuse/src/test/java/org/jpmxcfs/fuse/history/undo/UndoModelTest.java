@@ -15,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.files.SharedFiles;
 import org.jpmxcfs.fuse.history.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.ModelCluster.Guest;
@@ -356,8 +357,12 @@ class UndoModelTest {
                 });
     }
 
-    private static String snapshotsIn(String text) {
-        int start = text.indexOf("[s0]");
-        return start < 0 ? "" : text.substring(start);
+    /** A new section of pending changes may follow them. */
+    private static List<String> snapshotsIn(String text) {
+        return Pattern.compile("(?m)^(?=\\[)")
+                .splitAsStream(text)
+                .filter(section -> section.startsWith("[s"))
+                .map(String::strip)
+                .toList();
     }
 }
