@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
@@ -107,7 +108,7 @@ final class ChangeGrouping {
     void join(OpenChange first, OpenChange next) {
         first.number = next.number;
         first.timeMillis = next.timeMillis;
-        first.paths.putAll(next.paths);
+        next.paths.forEach(first::leave);
         open.remove(next.id);
         next.paths.keySet().forEach(path -> byPath.replace(path, next, first));
         byProcess.replace(new ProcessId(next.origin, next.by.pid()), next, first);
@@ -119,13 +120,13 @@ final class ChangeGrouping {
                 && step.takeover().isEmpty()
                 && change.origin == step.entry().origin()
                 && Math.abs(step.entry().timeMillis() - change.timeMillis) <= TASK_MILLIS_MAX
-                && step.files().stream().allMatch(file -> mayContinue(change, file));
+                && step.files().stream().allMatch(file -> mayContinue(change, file))
+                && change.mayContinueGuestsAt(
+                        step.files().stream().map(FileStep::path).collect(Collectors.toSet()));
     }
 
     private boolean mayContinue(OpenChange change, FileStep file) {
-        String path = file.path();
-        return !change.paths.containsKey(path)
-                || (byPath.get(path) == change && !change.hasDestroyedGuestAt(path));
+        return !change.paths.containsKey(file.path()) || byPath.get(file.path()) == change;
     }
 
     private static boolean belongTogether(OpenChange change, Step step) {

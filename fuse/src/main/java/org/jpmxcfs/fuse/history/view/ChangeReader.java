@@ -49,6 +49,10 @@ final class ChangeReader {
             return was.exists() && !now.exists();
         }
 
+        boolean isPassedThrough() {
+            return !was.exists() && !now.exists();
+        }
+
         /** Whether it is the configuration of a guest, and not only its firewall. */
         boolean isGuest() {
             return guest.isPresent() && GuestPath.parse(path) != null;
@@ -102,7 +106,7 @@ final class ChangeReader {
         Map<Long, PathRow> leftByGuests = new HashMap<>();
         Map<Long, String> pathsOfGuests = new HashMap<>();
         for (PathRow row : rows.values()) {
-            if (row.isGuest()) {
+            if (row.isGuest() && !row.isPassedThrough()) {
                 pathsOfGuests.put(row.guest().get().life(), row.path());
                 if (row.isGone()) {
                     leftByGuests.put(row.guest().get().life(), row);
@@ -122,7 +126,7 @@ final class ChangeReader {
         }
         List<ChangedFile> files = new ArrayList<>();
         for (PathRow row : rows.values()) {
-            if (row.was().exists() || row.now().exists()) {
+            if (!row.isPassedThrough()) {
                 files.add(file(sources.getOrDefault(row.path(), row), row, objects));
             }
         }

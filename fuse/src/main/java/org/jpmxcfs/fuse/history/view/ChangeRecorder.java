@@ -56,7 +56,7 @@ final class ChangeRecorder {
         database.visit(
                 "SELECT p.path, f.now, f.is_opaque FROM files f JOIN paths p ON p.id = f.path WHERE f.change = ?",
                 file -> {
-                    change.paths.put(file.text(1), PathState.ofCode(file.number(2)));
+                    change.leave(file.text(1), PathState.ofCode(file.number(2)));
                     if (file.flag(3)) {
                         change.opaquePaths.add(file.text(1));
                     }
@@ -114,7 +114,7 @@ final class ChangeRecorder {
                 objects.record(step.files(), new Cause(entry.index(), Optional.of(change)));
         for (FileStep file : step.files()) {
             record(change, file, lives.getOrDefault(file.path(), new Life(0, "", "")));
-            change.paths.put(file.path(), file.after().state());
+            change.leave(file.path(), file.after().state());
         }
         grouping.add(change, step.files().stream().map(FileStep::path).toList());
     }

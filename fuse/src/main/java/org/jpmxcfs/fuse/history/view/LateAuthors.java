@@ -79,10 +79,7 @@ final class LateAuthors {
         }
     }
 
-    /**
-     * Whether both are readable, no other change touched one of their files in between, and each
-     * file stays that of one guest.
-     */
+    /** Whether both are readable, and no other change touched their files or guests in between. */
     private boolean mayJoin(OpenChange first, OpenChange next) throws IOException {
         long between =
                 database.number(
@@ -96,7 +93,7 @@ final class LateAuthors {
                         next.id);
         return between == 0
                 && first.id < next.id
-                && next.paths.keySet().stream().noneMatch(first::hasDestroyedGuestAt)
+                && first.mayContinueGuestsAt(next.paths.keySet())
                 && first.opaquePaths.isEmpty()
                 && next.opaquePaths.isEmpty();
     }

@@ -21,8 +21,11 @@ final class OpenChange {
     final int origin;
     final boolean isTakeover;
 
-    /** What it has left at each path that it touched. */
+    /** What it has left at each path that it touched; {@link #leave} adds to it. */
     final Map<String, PathState> paths = new HashMap<>();
+
+    /** Where it has left each guest, by id. */
+    private final Map<Long, String> guestPaths = new HashMap<>();
 
     /** The paths with a version that could not be read; their settings are not listed. */
     final Set<String> opaquePaths = new HashSet<>();
@@ -47,9 +50,34 @@ final class OpenChange {
         this.isTakeover = isTakeover;
     }
 
-    /** Whether a later version of this file belongs to the next guest, and so to another change. */
-    boolean hasDestroyedGuestAt(String path) {
-        return paths.get(path) == PathState.NOTHING && GuestPath.parse(path) != null;
+    /** Notes what it has left at a path. */
+    void leave(String path, PathState state) {
+        paths.put(path, state);
+        GuestPath guest = GuestPath.parse(path);
+        if (guest == null) {
+            return;
+        }
+        if (state == PathState.FILE) {
+            guestPaths.put(guest.id(), path);
+        } else {
+            guestPaths.remove(guest.id(), path);
+        }
+    }
+
+    /**
+     * Whether it may go on with the guests at these paths: none is the successor of a guest that it
+     * destroyed, and none was moved there by another change.
+     */
+    boolean mayContinueGuestsAt(Set<String> next) {
+        for (String path : next) {
+            GuestPath guest = GuestPath.parse(path);
+            if (guest != null
+                    && (paths.get(path) == PathState.NOTHING
+                            || !next.contains(guestPaths.getOrDefault(guest.id(), path)))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     void attributeTo(Author author) {

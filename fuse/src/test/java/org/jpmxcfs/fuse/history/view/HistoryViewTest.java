@@ -249,6 +249,32 @@ class HistoryViewTest {
     }
 
     @Test
+    void shouldNotJoinEditsOfAGuestThatSomebodyMovedInBetween() throws IOException {
+        story.later(worker("", "")).edit(vm("node2", 104), "name: web", "name: www");
+        story.by(VIM).move(vm("node2", 104), vm("node1", 104));
+        story.by(worker("", "")).edit(vm("node1", 104), "name: www", "name: shop");
+
+        story.name(start + 1, story.lastIndex(), "ben@pve");
+
+        assertEquals(
+                List.of("name web -> www", "migrated node2 -> node1", "name www -> shop"),
+                told().lines().map(line -> line.replaceFirst(".*: ", "")).toList());
+    }
+
+    @Test
+    void shouldKeepTheSettingsOfAGuestThatATaskCreatesAndMoves() throws IOException {
+        story.later(story.task("ann@pve", "qmclone 104"))
+                .save(vm("node2", 105), "name: copy\n")
+                .move(vm("node2", 105), vm("node1", 105));
+
+        assertEquals("ann@pve | vm 105 copy: cloned from 104 on node1\n", told());
+        try (HistoryView view = story.view()) {
+            ChangedFile file = view.change(story.lastIndex()).orElseThrow().files().get(0);
+            assertEquals(2, file.objects().size(), "the guest and its location");
+        }
+    }
+
+    @Test
     void shouldNotMentionFilesThatProxmoxSavesWithoutChangingThem() throws IOException {
         story.later(story.task("ann@pve", "qmdestroy 104"))
                 .save("replication.cfg", "")

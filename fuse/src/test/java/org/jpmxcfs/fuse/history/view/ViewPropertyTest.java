@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.OpenPast;
 import org.jpmxcfs.fuse.history.PastState;
@@ -30,9 +31,9 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.views.GuestPath;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random histories: the view is compared with the files that the journal gives at each entry. */
 class ViewPropertyTest {
@@ -45,9 +46,15 @@ class ViewPropertyTest {
     private ClusterStory story;
     private int lives; // of guests, as far as the view can know them
 
-    @RepeatedTest(3)
-    void shouldSayWhatTheFilesSayAtEachEntry(RepetitionInfo repetition) throws IOException {
-        random = new Random(TestSeed.get() + repetition.getCurrentRepetition());
+    /** {@code -Dview.histories=N} asks for more. */
+    static IntStream histories() {
+        return IntStream.rangeClosed(1, Integer.getInteger("view.histories", 3));
+    }
+
+    @ParameterizedTest
+    @MethodSource("histories")
+    void shouldSayWhatTheFilesSayAtEachEntry(int history) throws IOException {
+        random = new Random(TestSeed.get() + history);
         try (ClusterStory written = new ClusterStory(dir)) {
             story = written;
             for (int i = 0; i < ACTIONS; i++) {
