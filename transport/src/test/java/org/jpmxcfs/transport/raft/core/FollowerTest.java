@@ -169,6 +169,32 @@ class FollowerTest {
         assertEquals(members(isUsable ? 4 : 3), node.replica.members());
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, NONE", "false, ANYTHING"})
+    void shouldCountAgainOnceASnapshotHasBroughtAllOfALeaderThatVouches(
+            boolean isUsable, Doubt then) {
+        node = new DrivenReplica(RaftSettings.defaults(), Doubt.ANYTHING, members(3), 1, 1, 2, 2);
+        node.receive(LEADER, new Message.Heartbeat(3, 9, 9, SELF_INCARNATION));
+        LongStream.of(0, 10, 20).forEach(offset -> send(chunk(MARK, 1, offset)));
+        assertEquals(Doubt.ANYTHING, node.replica.recoveryDoubt().doubt());
+
+        node.take(new Input.SnapshotInstalled(MARK, isUsable));
+
+        assertEquals(then, node.replica.recoveryDoubt().doubt());
+        assertEquals(isUsable, node.effects.contains("trust"));
+    }
+
+    @Test
+    void shouldNotTakeItsEntriesForTheLeadersAfterAnUnusableSnapshot() {
+        LongStream.of(0, 10, 20).forEach(offset -> send(chunk(MARK, 1, offset)));
+        node.take(new Input.SnapshotInstalled(MARK, false));
+
+        node.receive(LEADER, new Message.Heartbeat(3, 9, 9, 0));
+
+        assertEquals(0, node.sentOne(LEADER, Message.HeartbeatReply.class).index());
+        assertEquals(0, node.committedIndex());
+    }
+
     @Test
     void shouldNeedNoSnapshotOfEntriesThatItHasAndKeepThoseAfterIt() {
         assertFalse(send(chunk(new SnapshotMetadata(3, 3, members(3)), 1, 0)).installed());

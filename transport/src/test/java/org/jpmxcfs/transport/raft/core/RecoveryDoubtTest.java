@@ -60,6 +60,15 @@ class RecoveryDoubtTest {
     }
 
     @Test
+    void shouldCountAtOnceIfItAlreadyHasAllOfALeaderThatVouches() {
+        DrivenReplica node = inDoubt(Doubt.ANYTHING);
+
+        node.receive(2, new Message.Append(1, 1, 1, 0, 1, SELF_INCARNATION, 0, List.of()));
+
+        assertEquals(Doubt.NONE, node.replica.recoveryDoubt().doubt());
+    }
+
+    @Test
     void shouldNotRelyOnTheWordOfALeaderWhoseTermHasPassed() {
         DrivenReplica node = inDoubt(Doubt.ANYTHING);
         node.receive(2, new Message.Heartbeat(1, 0, 2, SELF_INCARNATION));
