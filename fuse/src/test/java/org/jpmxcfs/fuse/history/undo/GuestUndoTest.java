@@ -224,6 +224,28 @@ class GuestUndoTest {
     }
 
     @Test
+    void shouldRemoveANewGuestOnlyWhileItIsKnownToBeStopped() throws IOException {
+        long creation = bench.save(ON_A, "cores: 2\n");
+
+        bench.answerByApi("{\"status\":\"running\"}");
+        assertContains("vm 103 is running", bench.refusal(creation));
+        bench.answerByApi("no answer");
+        assertContains("vm 103 may be running: a does not answer", bench.refusal(creation));
+        bench.answerByApi("{\"status\":\"stopped\"}");
+        assertEquals(List.of("vm 103 (stopped on a): is removed"), bench.preview(creation));
+    }
+
+    @Test
+    void shouldChangeASettingOfARunningGuestAndSayThatItRuns() throws IOException {
+        bench.save(ON_A, "cores: 2\n");
+        long edit = bench.save(ON_A, "cores: 4\n");
+
+        bench.answerByApi("{\"status\":\"running\"}");
+
+        assertEquals(List.of("vm 103 (running on a): cores 4 -> 2"), bench.preview(edit));
+    }
+
+    @Test
     void shouldTakeBackAFileThatBecameAGuestAndAGuestWithAnotherId() throws IOException {
         String other = ON_A.replace("103", "104");
         bench.save("saved", "cores: 2\n");

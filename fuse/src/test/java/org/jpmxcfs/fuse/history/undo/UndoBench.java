@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.ChangeWords;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -43,10 +46,13 @@ final class UndoBench implements AutoCloseable {
     }
 
     private final StoredNode node;
+    private final Path pvesh;
+    private Optional<ProxmoxApi> api = Optional.empty();
     private int pid = 1_000;
 
     UndoBench(Path directory) throws IOException {
         node = StoredNode.open(directory);
+        pvesh = directory.resolve("pvesh");
         for (String name : List.of("a", "b")) {
             files().makeDirectoriesAbove("nodes/" + name + "/qemu-server/x");
         }
@@ -78,6 +84,13 @@ final class UndoBench implements AutoCloseable {
         node.filesBy(Author.UNKNOWN).replace(path, new byte[1]);
     }
 
+    /** From now on, a script stands in for Proxmox's API and gives this answer to all questions. */
+    void answerByApi(String json) throws IOException {
+        Files.writeString(pvesh, "#!/bin/sh\necho '" + json + "'\n");
+        Files.setPosixFilePermissions(pvesh, PosixFilePermissions.fromString("rwx------"));
+        api = Optional.of(new ProxmoxApi(pvesh));
+    }
+
     String text(String path) throws IOException {
         return files().read(path).map(Names::ofBytes).orElse("(missing)");
     }
@@ -90,7 +103,7 @@ final class UndoBench implements AutoCloseable {
     }
 
     UndoPlan plan(Planning planning) throws IOException {
-        RestorationTarget target = RestorationTarget.of(node.filesBy(root()));
+        RestorationTarget target = new RestorationTarget(node.filesBy(root()), api);
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
             return planning.with(new Undo(view, past, target, ProgressListener.NONE));
