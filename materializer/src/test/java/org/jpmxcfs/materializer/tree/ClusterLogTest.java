@@ -62,4 +62,15 @@ class ClusterLogTest {
         assertEquals(ClusterLog.LINES_MAX, changes.logLines().size());
         assertEquals(6, changes.logLines().get(0).uid());
     }
+
+    @Test
+    void shouldLoadItsLinesInAnyOrder() {
+        log(3);
+        List<LogLine> newestFirst = t.tree.clusterLog().newest(3);
+        TreeLoader loader = new TreeLoader();
+
+        newestFirst.forEach(loader::logLine);
+
+        assertEquals(newestFirst, new TreeDriver(loader, 0).tree.clusterLog().newest(3));
+    }
 }

@@ -229,6 +229,45 @@ class DrainTest {
     }
 
     @Test
+    void shouldCountAPendingRowOnceAndItsContentOnlyIfThatChanged() {
+        t.write("f", "x".repeat(500));
+        t.write("g", "x".repeat(500));
+        t.flush();
+
+        t.utime("f", 1);
+        long row = t.tree.pendingBytes();
+        assertTrue(row > 0 && row < 500, "bytes: " + row);
+        t.utime("f", 2);
+        assertEquals(row, t.tree.pendingBytes());
+        t.write("f", "y");
+        assertEquals(row + 500, t.tree.pendingBytes());
+        t.utime("f", 3);
+        assertEquals(row + 500, t.tree.pendingBytes());
+        t.delete("f");
+        assertEquals(row, t.tree.pendingBytes());
+        t.utime("g", 1);
+        t.delete("g");
+        assertEquals(2 * row, t.tree.pendingBytes());
+    }
+
+    @Test
+    void shouldEvictWhatWasNotReadAgainAndOnlyAboveTheLimit() {
+        // given a cache that is exactly full, and whose older file was read again
+        List.of("a", "b", "c").forEach(name -> t.write(name, "x".repeat(500)));
+        t.flush();
+        List.of("a", "b", "a").forEach(t::read);
+        assertEquals(1000, t.tree.cachedBytes());
+
+        // when
+        t.read("c");
+
+        // then
+        assertFalse(t.tree.isEvicted(t.tree.find("a").inode()));
+        assertTrue(t.tree.isEvicted(t.tree.find("b").inode()));
+        assertEquals(1000, t.tree.cachedBytes());
+    }
+
+    @Test
     void shouldReportAContentOfAnotherSize() {
         // given
         TreeLoader loader = new TreeLoader();

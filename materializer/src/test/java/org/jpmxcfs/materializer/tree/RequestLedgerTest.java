@@ -2,6 +2,8 @@ package org.jpmxcfs.materializer.tree;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,6 +55,19 @@ class RequestLedgerTest {
         // then
         assertEquals(Outcome.refused(Refusal.NOT_FOUND), refused);
         assertEquals(refused, again);
+    }
+
+    @Test
+    void shouldRepeatARefusalAfterARestartAlthoughItsReasonIsGone() {
+        t.create("f");
+        t.apply(9, CREATE);
+        t.delete("f");
+        t.flush();
+        Tree loaded = t.store.load(0);
+
+        Outcome again = loaded.apply(entry(loaded.appliedIndex() + 1, 9, "f"));
+
+        assertEquals(Outcome.refused(Refusal.EXISTS), again);
     }
 
     @Test
@@ -157,5 +172,30 @@ class RequestLedgerTest {
                     IllegalArgumentException.class,
                     () -> ledger.restore(new RequestLedger.Row(1, replies)));
         }
+    }
+
+    @Test
+    void shouldTellANodeWhichOfItsRequestsWereDoneAndWhichWasTheLast() {
+        t.apply(8, CREATE);
+        t.apply(7, CREATE); // refused: EXISTS
+        RequestLedger ledger = t.tree.ledger();
+
+        assertTrue(ledger.isDone(1, 8));
+        assertFalse(ledger.isDone(1, 7));
+        assertFalse(ledger.isDone(1, 9));
+        assertFalse(ledger.isDone(2, 8));
+        assertEquals(8, ledger.newestRequestId(1));
+        assertEquals(0, ledger.newestRequestId(2));
+    }
+
+    @Test
+    void shouldGiveAllRowsAlsoAfterTheyWereDrained() {
+        t.apply(1, CREATE);
+        List<RequestLedger.Row> first = t.flush().ledger();
+        assertEquals(first, t.tree.ledger().rows());
+
+        t.apply(2, CREATE);
+
+        assertNotEquals(first, t.tree.ledger().rows());
     }
 }

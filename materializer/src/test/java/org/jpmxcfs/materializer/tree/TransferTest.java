@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.Set;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
@@ -312,6 +313,68 @@ class TransferTest {
 
         assertTrue(t.tree.isSealed());
         assertEquals(Refusal.BUSY, t.create("a"));
+    }
+
+    @Test
+    void shouldStillStoreThePendingChangesThatATransferKeeps() {
+        for (TreeDriver each : List.of(t, other)) {
+            each.mkdir("d");
+            each.write("d/kept", "pending");
+            each.write("replaced", "pending");
+        }
+        other.write("replaced", "another");
+
+        take();
+
+        assertEquals(other.tree.pendingBytes(), t.tree.pendingBytes());
+        assertEquals(3, t.flush().rows().size());
+        assertArrayEquals(StateCut.digestOf(other.tree), StateCut.digestOf(t.store.load(0)));
+    }
+
+    @Test
+    void shouldDeleteOnlyTheStoredRowOfTwoFilesThatWereReplacedAndThenRemoved() {
+        t.write("stored", "ours");
+        long stored = t.flush().rows().get(0).attributes().inode();
+        t.write("pending", "ours");
+        other.write("stored", "theirs");
+        other.write("pending", "theirs");
+        take();
+
+        t.delete("stored");
+        t.delete("pending");
+
+        assertEquals(List.of(stored), t.flush().deleted());
+    }
+
+    @Test
+    void shouldTakeNeitherACycleNorAnIllegalNameForATreeWhateverItsDigest() {
+        assertTrue(isTree(directory(5, 0, "n".repeat(Limits.NAME_BYTES_MAX))));
+        assertFalse(isTree(directory(5, 0, "/a")));
+        assertFalse(isTree(directory(5, 0, "\0a")));
+        assertFalse(isTree(directory(5, 6, "a"), directory(6, 5, "b")));
+    }
+
+    @Test
+    void shouldCountWhatDiffersWithoutTheRoot() {
+        for (TreeDriver each : List.of(t, other)) {
+            List.of("same", "changed", "a", "b", "c").forEach(each::create);
+        }
+        other.write("changed", "x");
+        List.of("a", "b", "c").forEach(other::delete);
+        List.of("d", "e", "f", "g").forEach(other::create);
+
+        TreeDifference difference = TreeDifference.of(t.tree, other.tree);
+
+        assertEquals(1, difference.changedCount());
+        assertEquals(4, difference.addedCount());
+        assertEquals(3, difference.removedCount());
+        assertEquals(0, TreeDifference.of(t.tree, t.tree).changedCount());
+    }
+
+    private boolean isTree(Transfer.Row... rows) {
+        OpenTransfer transfer = new OpenTransfer(BEGUN);
+        List.of(rows).forEach(transfer::put);
+        return new TransferredTree(t.tree.nodes(), transfer).isTree;
     }
 
     private static void grow(TreeDriver driver, Random choice, int count, Random flushing) {

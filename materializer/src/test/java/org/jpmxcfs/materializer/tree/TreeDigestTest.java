@@ -4,17 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.GZIPInputStream;
 import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Sha256;
 import org.junit.jupiter.api.Test;
 
 class TreeDigestTest {
@@ -78,6 +85,65 @@ class TreeDigestTest {
         assertNotEquals(
                 HexFormat.of().formatHex(first),
                 HexFormat.of().formatHex(TreeDigest.ofNode(node, t.store)));
+    }
+
+    @Test
+    void shouldDigestAllAttributesAndContentsByAscendingInode() {
+        // given inodes that a hash table has in the other order
+        Attributes first = new Attributes(15, 0, 15, 0, 0, NodeType.FILE, "a", 1);
+        Attributes second = new Attributes(17, 0, 17, 0, 0, NodeType.FILE, "b", 1);
+        TreeLoader loader = new TreeLoader().root(20, 0, 0).row(first).row(second);
+        Tree tree = loader.load(inode -> new byte[] {(byte) inode}, new LockTable(() -> 0), 0);
+        MessageDigest expected = Sha256.begin();
+        expected.update(tree.root().toBytes());
+        for (Attributes file : List.of(first, second)) {
+            expected.update(file.toBytes());
+            expected.update((byte) file.inode());
+        }
+
+        // when, then
+        assertArrayEquals(expected.digest(), StateCut.digestOf(tree));
+    }
+
+    @Test
+    void shouldLeaveOutOnlyTheNamedContentsFromTheDigestOfACut() {
+        TreeDriver other = new TreeDriver();
+        t.write("a", "one");
+        other.write("a", "two");
+        Set<Long> a = Set.of(t.tree.find("a").inode());
+
+        try (StateCut ours = cut(t);
+                StateCut theirs = cut(other)) {
+            assertArrayEquals(ours.digest(a), theirs.digest(a));
+            assertFalse(Arrays.equals(ours.digest(Set.of(99L)), theirs.digest(Set.of(99L))));
+        }
+    }
+
+    @Test
+    void shouldGiveTheNamedNodesOfACutWithTheirStoredContentsAndThenReleaseTheStore() {
+        t.mkdir("d");
+        t.write("stored", "one");
+        t.write("other", "two");
+        t.flush();
+        Set<Long> inodes = Set.of(t.tree.find("d").inode(), t.tree.find("stored").inode());
+        Map<String, Content> contents = new HashMap<>();
+        AtomicBoolean isReleased = new AtomicBoolean();
+
+        try (StateCut cut = new StateCut(t.tree, t.store, () -> isReleased.set(true))) {
+            assertEquals(t.tree.appliedIndex(), cut.index());
+            cut.nodes(inodes)
+                    .forEachRemaining(
+                            node -> contents.put(node.attributes().name(), node.content()));
+        }
+
+        assertEquals(Set.of("d", "stored"), contents.keySet());
+        assertNull(contents.get("d"));
+        assertEquals("one", Names.ofBytes(contents.get("stored").toBytes()));
+        assertTrue(isReleased.get());
+    }
+
+    private static StateCut cut(TreeDriver driver) {
+        return new StateCut(driver.tree, driver.store, () -> {});
     }
 
     private Tree reloaded() {

@@ -1,7 +1,9 @@
 package org.jpmxcfs.materializer.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -122,5 +124,53 @@ class TreeLoaderTest {
         // then
         assertEquals(501, t.tree.find("f").inode());
         assertTrue(loader.warnings().get(0).contains("going on from 500"));
+    }
+
+    @Test
+    void shouldWarnOfAGuestWithTwoConfigurationsOnly() {
+        loader.row(directory(2, 0, "nodes")).row(directory(3, 2, "a"));
+        loader.row(directory(4, 3, "lxc")).row(directory(5, 3, "qemu-server"));
+        loader.row(file(6, 4, "100.conf", 0)).row(file(7, 5, "100.conf", 0));
+        loader.row(file(8, 4, "101.conf", 0)).row(directory(9, 5, "101.conf"));
+
+        load();
+
+        assertEquals(1, loader.warnings().size(), loader.warnings()::toString);
+        assertTrue(loader.warnings().get(0).startsWith("guest 100 has two configurations"));
+    }
+
+    @Test
+    void shouldGiveAHundredWarningsAtMost() {
+        for (int inode = 1; inode <= 101; inode++) {
+            loader.row(file(inode, 0, "..", 0));
+        }
+
+        load();
+
+        assertEquals(100, loader.warnings().size());
+    }
+
+    @Test
+    void shouldKnowAnEmptyFileWithoutReadingIt() {
+        loader.row(file(2, 0, "empty", 0)).row(file(3, 0, "full", 1));
+
+        Tree tree = load();
+
+        assertFalse(tree.isEvicted(2));
+        assertTrue(tree.isEvicted(3));
+    }
+
+    @Test
+    void shouldShowClientsAChangeOfEverythingThatTheyHaveCached() {
+        TreeDriver before = new TreeDriver();
+        before.create("user.cfg");
+
+        Tree tree = new TreeDriver(loader.inPlaceOf(before.tree), 0).tree;
+
+        assertEquals(before.tree.guests().version() + 1, tree.guests().version());
+        assertEquals(before.tree.watchedFiles().version() + 1, tree.watchedFiles().version());
+        assertEquals(3, tree.watchedFiles().counts().get("user.cfg"));
+        assertEquals(2, tree.watchedFiles().counts().get("storage.cfg"));
+        assertSame(before.tree.listeners(), tree.listeners());
     }
 }

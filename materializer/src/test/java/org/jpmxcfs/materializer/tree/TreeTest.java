@@ -155,6 +155,13 @@ class TreeTest {
     }
 
     @Test
+    void shouldNotTakeTheLastCharacterOfAFileOfDosForARemovedContent() {
+        t.write("f", "\32");
+
+        assertNotEquals(Tree.UNKNOWN_CHECKSUM, t.tree.checksum());
+    }
+
+    @Test
     void shouldRefuseAnEntryThatWasAppliedBefore() {
         // given
         t.mkdir("d");

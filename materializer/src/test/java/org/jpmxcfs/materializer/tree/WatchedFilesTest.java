@@ -102,4 +102,17 @@ class WatchedFilesTest {
         t.delete("storage.cfg");
         assertEquals("{storage.cfg=1}", delta());
     }
+
+    @Test
+    void shouldHaveANewVersionWithEachNewCountOnly() {
+        WatchedFiles watched = t.tree.watchedFiles();
+
+        t.create("other.cfg");
+        assertEquals(0, watched.version());
+        t.create("corosync.conf");
+        assertEquals(1, watched.version());
+        watched.allChanged();
+        assertEquals(2, watched.version());
+        assertEquals(3, watched.counts().get("corosync.conf"));
+    }
 }
