@@ -3,7 +3,9 @@ package org.jpmxcfs.fuse.proxmox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +39,20 @@ class GuestDefinitionTest {
         assertEquals(Optional.empty(), new GuestDefinition(snapshot).lock());
         assertEquals(
                 Optional.of("backup"), new GuestDefinition("lock: backup\n" + snapshot).lock());
+    }
+
+    @Test
+    void shouldFindTheDisksWithItsIdAndRenameTheirStorages() throws UserException {
+        String text = "scsi0: old:vm-100-disk-0\nscsi1: other:vm-1000-disk-0\n";
+        GuestDefinition guest = new GuestDefinition(text);
+
+        assertEquals(List.of("old:vm-100-disk-0"), guest.disksNamedAfter(100));
+        assertEquals(text.replace("old:", "new:"), guest.withStorages(Map.of("old", "new")).text());
+    }
+
+    @Test
+    void shouldHaveNothingInEffectIfItBeginsWithASection() {
+        assertEquals("", new GuestDefinition("[s]\ncores: 1\n").withoutSections().text());
     }
 
     private static GuestDefinition guest(String digits) {

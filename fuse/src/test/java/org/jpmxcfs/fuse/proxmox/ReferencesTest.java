@@ -272,6 +272,34 @@ class ReferencesTest {
         assertEquals(applied.replace("f_b", "f_c"), after.get("sdn/.running-config"));
     }
 
+    @Test
+    void shouldForgetTheAddressesOfTheGuestsOfARemovedNode() throws IOException {
+        Path guest = Files.createDirectories(tree.resolve("nodes/b/lxc")).resolve("101.conf");
+        Files.writeString(guest, "net0: hwaddr=BC:24:11:00:00:01\n");
+        String gone = ",\"10.8.0.5\":{\"vmid\":\"101\"}";
+        String addresses = "{\"ips\":{\"10.8.0.2\":{\"vmid\":\"100\"}" + gone + "}}";
+        Files.writeString(tree.resolve(JsonReferences.ADDRESSES), addresses);
+        Files.writeString(
+                tree.resolve("sdn/mac-cache.json"),
+                "{\"macs\":{\"BC:24:11:00:00:01\":{},\"BC:24:11:00:00:02\":{}}}");
+
+        Map<String, String> after = after(References.without(files, List.of("b")));
+
+        assertEquals(addresses.replace(gone, ""), after.get(JsonReferences.ADDRESSES));
+        assertEquals("{\"macs\":{\"BC:24:11:00:00:02\":{}}}", after.get("sdn/mac-cache.json"));
+    }
+
+    @Test
+    void shouldRenameANodeInAnAppliedListOfPeers() throws IOException {
+        String applied =
+                "{\"fabrics\":{\"ids\":{\"f_a\":{\"type\":\"wireguard_node\",\"peers\":[\"node=b\",\"node=d\"]}}}}";
+        Files.writeString(tree.resolve("sdn/.running-config"), applied);
+
+        Map<String, String> after = after(References.renamed(files, "b", "c"));
+
+        assertEquals(applied.replace("node=b", "node=c"), after.get("sdn/.running-config"));
+    }
+
     private void rename() throws IOException {
         References.renamed(files, "b", "c");
     }

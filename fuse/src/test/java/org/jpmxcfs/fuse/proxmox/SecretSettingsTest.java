@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,5 +59,13 @@ class SecretSettingsTest {
         assertTrue(SecretSettings.isSecret("http_proxy", "http://anna:pw@proxy:3128"));
         assertFalse(SecretSettings.isSecret("http_proxy", "http://proxy:3128"));
         assertFalse(SecretSettings.isSecret("memory", "512"));
+    }
+
+    @Test
+    void shouldMaskAContentAndLeaveTheValueOfAnotherSetting() {
+        assertEquals(
+                "cipassword: " + SecretSettings.MASK + "\n",
+                Names.ofBytes(SecretSettings.masked(Names.toBytes("cipassword: made-up\n"))));
+        assertEquals("512", SecretSettings.maskedValue("memory", "512"));
     }
 }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.cluster.stopped.StoppedNode;
@@ -442,6 +444,146 @@ class ConfigCheckTest {
         assertEquals(
                 List.of("firewall/cluster.fw, line 4"),
                 ConfigCheck.addedBy(before, after).stream().map(ConfigFault::place).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    name: b;nodeid: 2                 | two_node: 1       |
+                    name: a;nodeid: 2                 |                   | two nodes have the same name
+                    name: b;nodeid: 1                 |                   | two nodes have the same id
+                    name: b;nodeid: 2;quorum_votes: 3 | expected_votes: 4 |
+                    name: b;nodeid: 2;quorum_votes: 3 | expected_votes: 2 | expected_votes is 2, and the nodes have 4
+                    name: b;nodeid: 2;ring0_addr: 10.0.0.3;};node {;name: c;nodeid: 3 | two_node: 1 | two_node is set, and the cluster has 3 nodes
+                    """)
+    void shouldFindWhereCorosyncConfContradictsItself(String second, String quorum, String text) {
+        String conf =
+                "totem {;cluster_name: c;};nodelist {;node {;name: a;nodeid: 1;ring0_addr: 10.0.0.1;};"
+                        + "node {;%s;ring0_addr: 10.0.0.2;};};quorum {;%s;};"
+                                .formatted(second, quorum == null ? "" : quorum);
+
+        assertEquals(
+                text == null ? List.of() : List.of("corosync.conf: " + text),
+                found(
+                        FindingCode.COROSYNC_CONF,
+                        Map.of(CorosyncConf.PATH, conf.replace(';', '\n'))));
+    }
+
+    @Test
+    void shouldFindACorosyncConfThatCannotBeRead() {
+        assertEquals(
+                1, found(FindingCode.COROSYNC_CONF, Map.of(CorosyncConf.PATH, "totem {\n")).size());
+    }
+
+    @Test
+    void shouldFindMembersUnderWhoseNamesProxmoxHasNotRun() throws Exception {
+        Map<String, String> texts = new TreeMap<>(ProxmoxCluster.files());
+        texts.keySet().removeIf(path -> path.startsWith("nodes/essen/"));
+
+        assertEquals(
+                List.of(
+                        "hint: corosync.conf: essen has no files in nodes/: Proxmox has not run under this name"),
+                found(FindingCode.MEMBER_WITHOUT_DIRECTORY, texts));
+    }
+
+    @Test
+    void shouldKnowAnExternalNodeOfAFabricAndThePoolAboveANestedOne() {
+        Map<String, String> texts =
+                Map.of(
+                        "sdn/fabrics.cfg", "wireguard_node: mesh_far\n\trole external\n",
+                        "user.cfg", "pool:all/web::::\n",
+                        "jobs.cfg", "vzdump: one\n\tpool all\n\nvzdump: two\n\tpool all/web\n");
+
+        assertEquals(List.of(), found(FindingCode.DANGLING_REFERENCE, texts));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storage tape, storage.cfg, ha/groups.cfg",
+        "pool web, user.cfg, storage.cfg",
+        "node b, nodes/b/config, nodes/bb/config",
+        "vmid 7, nodes/b/lxc/7.conf, nodes/b/lxc/17.conf",
+        "vmid 7, nodes/b/qemu-server/7.conf, copies/7.conf",
+    })
+    void shouldNameTheFilesThatCouldDefineWhatIsMissing(String line, String source, String other) {
+        ConfigFault fault =
+                ConfigCheck.of(contents(Map.of("jobs.cfg", "vzdump: j\n\t" + line + "\n")), "a")
+                        .get(0);
+
+        assertTrue(fault.dependsOn().test(source));
+        assertFalse(fault.dependsOn().test(other));
+    }
+
+    @Test
+    void shouldTellDanglingReferencesApartByGuestAndSectionButNotByNodeOrLine() {
+        String disk = "scsi0: gone:vm-100-disk-0\n";
+        SortedMap<String, byte[]> before =
+                contents(Map.of(GUEST, disk, "jobs.cfg", "vzdump: one\n\tstorage tape\n\tall 1\n"));
+        SortedMap<String, byte[]> after =
+                contents(
+                        Map.of(
+                                GUEST.replace("/a/", "/b/"),
+                                "cores: 2\n" + disk,
+                                "jobs.cfg",
+                                "vzdump: two\n\tstorage tape\n\tall 1\n"));
+        SortedMap<String, byte[]> ofAnother = new TreeMap<>(before);
+        ofAnother.put(OTHER, ofAnother.remove(GUEST));
+
+        assertEquals(
+                List.of("jobs.cfg, two"),
+                ConfigCheck.addedBy(before, after).stream().map(ConfigFault::place).toList());
+        assertEquals(
+                List.of(OTHER + ", line 1"),
+                ConfigCheck.addedBy(before, ofAnother).stream().map(ConfigFault::place).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "vzdump: j;all 1, 0",
+        "vzdump: j;all 1;enabled 0, 1",
+        "realm-sync: j;all 1, 1",
+        "vzdump: j;pool short, 1"
+    })
+    void shouldCountOnlyBackupJobsThatAreEnabled(String job, int count) {
+        Map<String, String> texts =
+                Map.of(
+                        GUEST,
+                        "",
+                        "user.cfg",
+                        "pool\npool:short:\n",
+                        "jobs.cfg",
+                        job.replace(";", "\n\t") + "\n");
+
+        assertEquals(count, found(FindingCode.NO_BACKUP, texts).size());
+    }
+
+    @Test
+    void shouldListTenGuestsWithoutABackupAndDependOnNoOtherFile() {
+        Map<String, String> texts = new TreeMap<>();
+        for (int id = 100; id < 110; id++) {
+            texts.put("nodes/a/lxc/" + id + ".conf", "");
+        }
+
+        ConfigFault fault = ConfigCheck.of(contents(texts), "a").get(0);
+
+        assertTrue(fault.text().endsWith("108, 109"), fault.text());
+        assertFalse(fault.dependsOn().test("storage.cfg"));
+    }
+
+    @Test
+    void shouldNeitherReadNorCheckSecrets(@TempDir Path tree) throws IOException {
+        Files.writeString(Files.createDirectory(tree.resolve("priv")).resolve("token.cfg"), "x\n");
+        Files.writeString(tree.resolve("storage.cfg"), "dir: aa\n\tnodes gone\n");
+        MountedFiles files = new MountedFiles(tree);
+
+        assertEquals(Set.of("storage.cfg"), ConfigCheck.read(files).keySet());
+        assertEquals(
+                Set.of("storage.cfg"), ConfigCheck.readWithinHeap(files).orElseThrow().keySet());
+        assertEquals(
+                List.of("storage.cfg, aa"),
+                ConfigCheck.withinHeap(files, "a").stream().map(ConfigFault::place).toList());
     }
 
     @Test

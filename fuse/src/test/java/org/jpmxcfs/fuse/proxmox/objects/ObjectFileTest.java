@@ -84,6 +84,7 @@ class ObjectFileTest {
         assertEquals(Effect.CHANGED, changes.get(0).effect());
         assertEquals(List.of("node3"), changes.get(0).setting("nodes").orElseThrow().added());
         assertEquals(List.of("node2"), changes.get(0).setting("nodes").orElseThrow().removed());
+        assertEquals(Optional.empty(), changes.get(0).setting("server"));
     }
 
     @Test
@@ -121,6 +122,19 @@ class ObjectFileTest {
     }
 
     @Test
+    void shouldFindEachKindByItsStoredLabel() {
+        for (ObjectKind kind : ObjectKind.values()) {
+            assertEquals(Optional.of(kind), ObjectKind.ofLabel(kind.label()));
+        }
+    }
+
+    @Test
+    void shouldTakeStoragesForAListOnlyInAPool() {
+        assertEquals(ValueForm.SET, ValueForm.of(ObjectKind.POOL, "storage"));
+        assertEquals(ValueForm.TEXT, ValueForm.of(ObjectKind.JOB, "storage"));
+    }
+
+    @Test
     void shouldLeaveOtherFilesAsLines() {
         byte[] twice = Names.toBytes("dir: a\n\tpath /a\n\ndir: a\n\tpath /b\n");
 
@@ -147,6 +161,48 @@ class ObjectFileTest {
         assertEquals(
                 TEXTS.get(VM).replace("[PENDING]\ncores: 4\n\n", ""),
                 text(read(VM).with(DB.withSection("pending"), "cores", Optional.empty())));
+    }
+
+    @Test
+    void shouldAddADescriptionAtTheTopAndSettingsOfLxcAtTheEnd() {
+        ObjectKey dns = new ObjectKey(ObjectKind.CONTAINER, "200");
+
+        ObjectFile file =
+                read(CONTAINER, "arch: amd64\nlxc.mount.auto: proc\n")
+                        .with(dns, "lxc.cap.drop", Optional.of("mknod"))
+                        .with(dns, "swap", Optional.of("0"))
+                        .with(dns, "description", Optional.of("DNS"));
+
+        assertEquals(
+                "#DNS\narch: amd64\nswap: 0\nlxc.mount.auto: proc\nlxc.cap.drop: mknod\n",
+                text(file));
+    }
+
+    @Test
+    void shouldDecodeOnlyADescriptionAndDropItsCarriageReturn() {
+        assertEquals(
+                Map.of("description", "one\na:b", "args", "a%3Ab"),
+                settings(read(VM, "#one\r\ndescription: a%3Ab\nargs: a%3Ab\n"), DB));
+    }
+
+    @Test
+    void shouldLetTheLastOptionOfAFirewallWin() {
+        ObjectFile file = read("firewall/cluster.fw", "[OPTIONS]\nenable: 0\nenable: 1\n");
+
+        assertEquals(Map.of("enable", "1"), settings(file, FIREWALL.withSection("options")));
+    }
+
+    @Test
+    void shouldWriteTheHeadersOfAFirewallAsProxmoxDoes() {
+        ObjectFile file =
+                read("firewall/cluster.fw", "")
+                        .with(FIREWALL.withSection("options"), "enable", Optional.of("1"))
+                        .with(new ConfigObject(FIREWALL.withSection("ipset lan"), Map.of()))
+                        .with(new ConfigObject(FIREWALL.withSection("group web"), Map.of()));
+
+        assertEquals(
+                List.of("[OPTIONS]", "[IPSET lan]", "[group web]"),
+                text(file).lines().filter(line -> line.startsWith("[")).toList());
     }
 
     @Test
