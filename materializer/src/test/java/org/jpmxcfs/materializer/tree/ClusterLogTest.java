@@ -71,6 +71,8 @@ class ClusterLogTest {
 
         newestFirst.forEach(loader::logLine);
 
-        assertEquals(newestFirst, new TreeDriver(loader, 0).tree.clusterLog().newest(3));
+        ClusterLog loaded = new TreeDriver(loader, 0).tree.clusterLog();
+        assertEquals(newestFirst, loaded.newest(3));
+        assertEquals(3, loaded.lastUid());
     }
 }

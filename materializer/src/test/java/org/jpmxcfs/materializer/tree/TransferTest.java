@@ -89,6 +89,19 @@ class TransferTest {
     }
 
     @Test
+    void shouldForgetLocksAndGuestsThatTheOtherTreeLacks() {
+        t.mkdirs("priv/lock/a", "nodes/n1/lxc");
+        t.create("nodes/n1/lxc/100.conf");
+        long guests = t.tree.guests().version();
+
+        take();
+
+        assertEquals(0, t.locks.size());
+        assertEquals(List.of(), t.tree.guests().list());
+        assertEquals(guests + 1, t.tree.guests().version());
+    }
+
+    @Test
     void shouldNotifyListenersOnceOfTheReplacement() {
         // given
         other.write("a", "theirs");

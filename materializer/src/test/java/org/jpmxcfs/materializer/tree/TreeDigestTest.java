@@ -103,6 +103,9 @@ class TreeDigestTest {
 
         // when, then
         assertArrayEquals(expected.digest(), StateCut.digestOf(tree));
+        assertEquals(
+                List.of(0L, 15L, 17L),
+                tree.nodes().inInodeOrder().stream().map(node -> node.inode).toList());
     }
 
     @Test
