@@ -44,6 +44,9 @@ class OverloadTest {
     private static final int WRITES = 5;
     private static final int BYTES = 32 << 10; // 62 MiB in all, 12 MiB at any time
 
+    /** The flood closes TCP windows, and the kernel's timers for that do not wait for the clock. */
+    private static final int SLOWDOWN = 3;
+
     private final SecureRandom random = new SecureRandom();
     private final Authority authority = Authority.create("test", random, InstantSource.system());
     private final List<LoopThread> loops = new CopyOnWriteArrayList<>(); // the clock reads it
@@ -51,7 +54,7 @@ class OverloadTest {
     private final List<ClusterSequencer> nodes = new ArrayList<>();
     private final ConcurrentLinkedQueue<String> changes = new ConcurrentLinkedQueue<>();
     private final PacedClock clock =
-            new PacedClock(() -> loops.stream().map(LoopThread::executor).toList());
+            new PacedClock(() -> loops.stream().map(LoopThread::executor).toList(), SLOWDOWN);
     @TempDir private Path directory;
 
     @BeforeEach
@@ -89,7 +92,8 @@ class OverloadTest {
         long term = nodes.get(0).status().term();
         int leader = nodes.get(0).status().leader();
         for (ClusterSequencer node : nodes) {
-            node.onQuorumChange(() -> changes.add("node " + (nodes.indexOf(node) + 1)));
+            NettyLinks own = links.get(nodes.indexOf(node));
+            node.onQuorumChange(() -> changes.add(node.status() + " with " + own.status()));
         }
 
         // when

@@ -17,12 +17,19 @@ final class PacedClock implements AutoCloseable {
     private static final long STEP_NANOS_MAX = 5 * STEP_NANOS;
 
     private final Supplier<Collection<? extends ExecutorService>> loops;
+    private final int slowdown;
     private volatile long nanos = System.nanoTime();
     private volatile boolean isClosed;
 
     /** Begins to run; {@code loops} gives the threads of the nodes that are up. */
     PacedClock(Supplier<Collection<? extends ExecutorService>> loops) {
+        this(loops, 1);
+    }
+
+    /** The same, but at least so many times slower than the machine's clock. */
+    PacedClock(Supplier<Collection<? extends ExecutorService>> loops, int slowdown) {
         this.loops = loops;
+        this.slowdown = slowdown;
         DaemonThreads.create("clock", this::run).start();
     }
 
@@ -37,7 +44,7 @@ final class PacedClock implements AutoCloseable {
             LockSupport.parkNanos(STEP_NANOS);
             loops.get().forEach(PacedClock::awaitTurn);
             long now = System.nanoTime();
-            nanos += Math.min(now - last, STEP_NANOS_MAX);
+            nanos += Math.min((now - last) / slowdown, STEP_NANOS_MAX);
             last = now;
         }
     }
