@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.Ballot;
@@ -34,6 +35,9 @@ public final class ChronicleJournal implements Journal {
 
     private static final Duration RESUMED_WITHIN = Duration.ofSeconds(5);
 
+    /** Making space may take two steps: the newest segment ends, and then it is deleted. */
+    private static final int FULL_DISK_RETRIES = 2;
+
     private final JournalConfig config;
     private final InstantSource clock;
     private final UUID id;
@@ -49,6 +53,8 @@ public final class ChronicleJournal implements Journal {
     private volatile long committedIndex;
     private volatile Runnable segmentListener = () -> {};
     private volatile Runnable placeCheck = () -> {};
+    private volatile Runnable spaceCheck = () -> {};
+    private long checkedBytes; // what the writer had allocated at the last space check
     private volatile boolean isSegmentEnded; // the next append begins a new one
     private volatile boolean isSuspended;
     private volatile String obstacle = ""; // why deleted files are not restored, if that is known
@@ -194,8 +200,7 @@ public final class ChronicleJournal implements Journal {
             throw new IllegalArgumentException(
                     "entry " + entry.index() + " cannot follow entry " + lastIndex);
         }
-        prepare();
-        writer.append(codec.encodeEntry(entry, frame));
+        appendRecord(() -> codec.encodeEntry(entry, frame));
         lastIndex = entry.index();
         sync.appended(lastIndex);
     }
@@ -207,8 +212,7 @@ public final class ChronicleJournal implements Journal {
 
     @Override
     public void saveBallot(Ballot newBallot) throws JournalException {
-        prepare();
-        writer.append(codec.encodeBallot(newBallot, lastIndex, frame));
+        appendRecord(() -> codec.encodeBallot(newBallot, lastIndex, frame));
         sync.syncRecords();
         ballot = newBallot;
     }
@@ -220,15 +224,42 @@ public final class ChronicleJournal implements Journal {
 
     @Override
     public void saveCommitted(long index) throws JournalException {
-        prepare();
-        writer.append(codec.encodeCommitted(index, lastIndex, frame));
+        appendRecord(() -> codec.encodeCommitted(index, lastIndex, frame));
         committedIndex = index;
+    }
+
+    /**
+     * Calls {@code check} on the thread that appends: after the journal has grown, and before a
+     * record is refused for lack of space. It may block while another thread makes space.
+     */
+    public void setSpaceCheck(Runnable check) {
+        spaceCheck = check;
+    }
+
+    /** Appends the record that {@code encoder} puts into the frame; it returns the length. */
+    private void appendRecord(IntSupplier encoder) throws JournalException {
+        writer.requireNoFailure();
+        awaitFiles();
+        if (checkedBytes != writer.allocatedBytes()) {
+            checkedBytes = writer.allocatedBytes();
+            spaceCheck.run();
+        }
+        for (int retries = 0; ; retries++) {
+            try {
+                prepare();
+                writer.append(encoder.getAsInt());
+                return;
+            } catch (JournalException e) {
+                if (e.reason() != Reason.FULL || isSuspended || retries == FULL_DISK_RETRIES) {
+                    throw e;
+                }
+                spaceCheck.run();
+            }
+        }
     }
 
     /** Begins a segment if there is none or the newest has reached its age or size. */
     private void prepare() throws JournalException {
-        writer.requireNoFailure();
-        awaitFiles();
         boolean isUsable = writer.file() != null && !writer.file().isCopied();
         if (!isUsable || isSegmentDue()) {
             try {
@@ -382,6 +413,15 @@ public final class ChronicleJournal implements Journal {
     public void dropBefore(long index) throws JournalException {
         writer.requireNoFailure();
         segments.dropBefore(index);
+    }
+
+    /**
+     * As {@link #dropBefore}, for a full disk: it does not wait for readers in any process, and
+     * frees the space of segments that they have open. Those readers fail.
+     */
+    public void discardBefore(long index) throws JournalException {
+        writer.requireNoFailure();
+        segments.discardBefore(index);
     }
 
     /** What {@link #firstIndex} would be after {@link #dropBefore}, with present readers. */

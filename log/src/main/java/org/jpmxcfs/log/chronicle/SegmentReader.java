@@ -140,7 +140,9 @@ final class SegmentReader implements JournalReader {
     private Entry atEnd() throws IOException {
         boolean isWhole = source.lastIndex() == Long.MAX_VALUE && segmentEnd == Long.MAX_VALUE;
         if (!isWhole || scan.isBroken()) {
-            throw segment.damaged("ends before it", nextIndex);
+            throw segment.exists()
+                    ? segment.damaged("ends before it", nextIndex)
+                    : dropped(nextIndex);
         }
         return null;
     }

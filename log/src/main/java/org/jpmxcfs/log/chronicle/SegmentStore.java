@@ -103,24 +103,40 @@ final class SegmentStore implements SegmentReader.Source {
     // --- deleting -------------------------------------------------------------------------------
 
     long firstIndexAfterDrop(long index) throws JournalException {
-        return unlessRead(() -> withoutUnneeded(index).firstIndex(), table.firstIndex());
+        return unlessRead(
+                () -> withoutUnneeded(index, this::firstPinned).firstIndex(), table.firstIndex());
     }
 
     void dropBefore(long index) throws JournalException {
-        unlessRead(() -> drop(index), table);
+        unlessRead(() -> drop(index, this::firstPinned, Files::deleteIfExists), table);
     }
 
-    private SegmentTable drop(long index) throws IOException {
+    /** See {@link ChronicleJournal#discardBefore}. */
+    void discardBefore(long index) throws JournalException {
+        try {
+            drop(index, () -> Long.MAX_VALUE, DiskSpace::reclaim);
+        } catch (IOException e) {
+            throw IoErrors.failed("cannot delete old segments of the journal", e);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Deletion {
+        void delete(Path file) throws IOException;
+    }
+
+    private SegmentTable drop(long index, LongSupplier firstKept, Deletion deletion)
+            throws IOException {
         synchronized (files) {
             SegmentTable old = table;
             synchronized (this) {
-                table = withoutUnneeded(index);
+                table = withoutUnneeded(index, firstKept);
             }
             for (Segment segment : old.all()) {
                 if (!isKnown(segment)) {
                     compressedSizes.remove(segment.start().number());
-                    Files.deleteIfExists(segment.file());
-                    Files.deleteIfExists(JournalDirectory.compressed(segment.file()));
+                    deletion.delete(segment.file());
+                    deletion.delete(JournalDirectory.compressed(segment.file()));
                 }
             }
             if (old != table) {
@@ -130,9 +146,13 @@ final class SegmentStore implements SegmentReader.Source {
         }
     }
 
-    private synchronized SegmentTable withoutUnneeded(long index) {
-        long needed = pinned.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
-        int count = table.droppableCount(index, needed);
+    /** The number of the oldest segment that a reader of this process is in. */
+    private synchronized long firstPinned() {
+        return pinned.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    }
+
+    private synchronized SegmentTable withoutUnneeded(long index, LongSupplier firstKept) {
+        int count = table.droppableCount(index, firstKept.getAsLong());
         return count == 0 ? table : table.withoutOldest(count);
     }
 

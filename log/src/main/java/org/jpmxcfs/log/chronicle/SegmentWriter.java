@@ -51,6 +51,7 @@ final class SegmentWriter {
     final ByteBuffer frame; // the same, where the next record is encoded from 0 on
     private final MappedPages pages = new MappedPages();
     final LongAdder writtenBytes = new LongAdder();
+    private long allocatedBytes; // for all segments since the journal was opened
     private volatile SegmentFile file; // null before the first segment
     private volatile String failure; // null while there is none
 
@@ -78,6 +79,10 @@ final class SegmentWriter {
 
     long position() {
         return position;
+    }
+
+    long allocatedBytes() {
+        return allocatedBytes;
     }
 
     long unsyncedBytes() {
@@ -118,7 +123,7 @@ final class SegmentWriter {
         long needed = position + length + SLACK_BYTES + RESERVE_BYTES;
         if (needed > file.allocatedTo()) {
             try {
-                writtenBytes.add(allocate(position + length, needed));
+                allocated(allocate(position + length, needed));
             } catch (IOException e) {
                 throw SystemError.isDiskFull(e)
                         ? IoErrors.full(directory, e)
@@ -126,6 +131,11 @@ final class SegmentWriter {
             }
         }
         appendReserved(length);
+    }
+
+    private void allocated(long bytes) {
+        allocatedBytes += bytes;
+        writtenBytes.add(bytes);
     }
 
     private long allocate(long filledTo, long needed) throws IOException {
@@ -230,7 +240,7 @@ final class SegmentWriter {
             previous.finish(JournalDirectory.closedBytes(end));
         }
         next.publish(directory, position);
-        writtenBytes.add(next.allocatedTo());
+        allocated(next.allocatedTo());
         reserve.fill();
         pages.synced(position, 0);
     }

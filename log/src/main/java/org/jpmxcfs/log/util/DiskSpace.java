@@ -1,9 +1,13 @@
 package org.jpmxcfs.log.util;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jpmxcfs.log.DurableFiles;
 
 /** The free space of a disk. */
 public final class DiskSpace {
@@ -30,6 +34,27 @@ public final class DiskSpace {
             return Math.max(usable, disk.getUnallocatedSpace() - own);
         } catch (IOException notListed) { // the table of mounts lacks the root of a chroot
             return directory.toFile().getUsableSpace();
+        }
+    }
+
+    /**
+     * Deletes a file if it exists, and frees its space even if another process has it open. That
+     * process then reads an empty file, so it must not have it mapped. A file with a second name,
+     * as in a backup made of hard links, keeps its content.
+     */
+    public static void reclaim(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            boolean isOnlyName =
+                    (int) Files.getAttribute(file, "unix:nlink") == 1
+                            && !Files.isSymbolicLink(file);
+            Files.delete(file);
+            if (isOnlyName) {
+                // Otherwise a power failure could bring the name back with an empty file.
+                DurableFiles.sync(file.toAbsolutePath().getParent());
+                channel.truncate(0);
+            }
+        } catch (NoSuchFileException missing) {
+            // There is nothing to free.
         }
     }
 }
