@@ -528,6 +528,7 @@ public final class Materializer implements AutoCloseable {
     private void replaceState(Path snapshot, long index) throws IOException {
         synchronized (flushLock) {
             StoredTree next = loadInPlaceOf(current, snapshot, index);
+            tree().reportDisplacedBy(next.tree());
             synchronized (lock) {
                 current = next;
                 drained = null;

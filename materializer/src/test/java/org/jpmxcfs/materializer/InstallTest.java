@@ -17,8 +17,10 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -26,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -38,9 +41,11 @@ import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.sqlite.StoredLog;
 import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.TreeListener;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,6 +119,30 @@ class InstallTest {
         assertEquals(later, digest(old.materializer.tree()));
         assertEquals(Optional.of(Workbench.JOURNAL_ID), old.store.position().journalId());
         assertEquals(List.of(), DatabaseCheck.check(database()));
+    }
+
+    @Test
+    void shouldGiveListenersTheLastContentOfFilesThatTheSnapshotLacks() throws IOException {
+        // given
+        old.materializer.flush();
+        Map<String, byte[]> displaced = new HashMap<>();
+        old.materializer
+                .tree()
+                .listeners()
+                .add(
+                        new TreeListener() {
+                            @Override
+                            public void displaced(Attributes file, Supplier<Content> content) {
+                                displaced.put(file.name(), content.get().toBytes());
+                            }
+                        });
+
+        // when
+        old.materializer.install(snapshot, NEW_INDEX);
+
+        // then
+        assertArrayEquals("old-7".repeat(100).getBytes(), displaced.get("old-7"));
+        assertFalse(displaced.containsKey("shared"));
     }
 
     @Test

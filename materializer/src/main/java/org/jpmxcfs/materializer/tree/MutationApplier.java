@@ -1,6 +1,7 @@
 package org.jpmxcfs.materializer.tree;
 
 import java.util.Arrays;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Limits;
@@ -381,12 +382,30 @@ final class MutationApplier {
         if (!next.isTree || !isAsSent) {
             return Outcome.refused(Refusal.INVALID);
         }
+        reportDisplaced(next.removed, next.nodes::get);
         pending.replaced(next, nodes::get);
         nodes.replace(next.nodes, next.totalBytes);
         next.removed.forEach(contents::removed);
         views.startOver(nodes);
         listeners.forEach(TreeListener::replaced);
         return Outcome.done();
+    }
+
+    /** Reports those of these present files that the next state lacks under the same name. */
+    void reportDisplaced(Iterable<TreeNode> present, LongFunction<TreeNode> next) {
+        for (TreeNode node : present) {
+            Attributes file = node.attributes;
+            TreeNode successor = next.apply(node.inode);
+            boolean isKept =
+                    successor != null
+                            && successor.attributes.type() == file.type()
+                            && successor.attributes.parent() == file.parent()
+                            && successor.attributes.name().equals(file.name());
+            if (!file.isDirectory() && !isKept) {
+                Supplier<Content> content = () -> ContentCache.load(node, contents.source());
+                listeners.forEach(listener -> listener.displaced(file, content));
+            }
+        }
     }
 
     private byte[] digest(TransferredTree next) {

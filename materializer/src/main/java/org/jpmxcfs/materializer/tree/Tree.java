@@ -153,6 +153,11 @@ public final class Tree {
         return listeners;
     }
 
+    /** Notifies the listeners of the files that another tree displaces. <em>Writer.</em> */
+    public void reportDisplacedBy(Tree next) {
+        applier.reportDisplaced(nodes.all(), next.nodes::get);
+    }
+
     /** Why there is no node at a location: {@code NOT_FOUND} or {@code NOT_A_DIRECTORY}. */
     public Refusal whyAbsent(Location at) {
         return nodes.whyAbsent(at);

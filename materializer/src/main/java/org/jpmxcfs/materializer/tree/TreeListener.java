@@ -23,6 +23,13 @@ public interface TreeListener {
      */
     default void removed(Attributes node, Supplier<Content> content) {}
 
+    /**
+     * The state is about to be replaced by one that lacks this file, or has its inode under another
+     * name. Trees that have diverged give the same inode to different files. Unlike all other
+     * calls, this one comes before the change is visible. The supplier is that of {@link #removed}.
+     */
+    default void displaced(Attributes file, Supplier<Content> content) {}
+
     /** The whole state was replaced; anything may differ. */
     default void replaced() {}
 }
