@@ -146,6 +146,12 @@ public final class Backups {
         return kept;
     }
 
+    /** Like {@link #exchange}, but the old database is not kept. */
+    public static void replace(Path finished, Path database) throws StoreException {
+        DatabaseFiles.foldLog(database); // a crash before the move leaves it complete
+        DatabaseFiles.replace(finished, database);
+    }
+
     /**
      * Copies a whole database, which may be in use, as of its last commit, to a file of mode 0600.
      * If a journal continues it, the copy is a base on which that journal can be replayed.
@@ -156,6 +162,7 @@ public final class Backups {
         try (Connection connection = SqliteConnections.reader(database)) {
             SqliteConnections.copy(connection, unfinished);
         } catch (SQLException e) {
+            DatabaseFiles.delete(unfinished); // it may have filled the disk
             throw StoreException.of(target, e);
         }
         DatabaseFiles.replace(unfinished, target);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteConnectionConfig;
 
@@ -30,6 +31,7 @@ public final class DerivedDatabase implements AutoCloseable {
     private final FileIdentity identity;
     private final Connection connection;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
+    private boolean isDamaged;
 
     /** The present row of a result. Columns count from 1. */
     public final class Row {
@@ -78,7 +80,7 @@ public final class DerivedDatabase implements AutoCloseable {
     /** Opens a database for writing, and creates it if it is missing. */
     public static DerivedDatabase toWrite(Path file) throws StoreException {
         if (Files.notExists(file)) {
-            DatabaseFiles.createPrivate(file);
+            create(file);
         }
         return open(
                 file,
@@ -86,6 +88,17 @@ public final class DerivedDatabase implements AutoCloseable {
                 "PRAGMA wal_autocheckpoint=" + CHECKPOINT_PAGES,
                 "PRAGMA cache_size=-" + WRITER_CACHE_KIB,
                 "PRAGMA temp_store=MEMORY");
+    }
+
+    /** Needs no sync: a file that a power failure leaves empty or missing is built again. */
+    private static void create(Path file) throws StoreException {
+        DatabaseFiles.createPrivate(file);
+        SqliteConnections.change(
+                file,
+                connection -> {
+                    SqliteConnections.execute(connection, "PRAGMA synchronous=OFF");
+                    SqliteConnections.execute(connection, "PRAGMA journal_mode=WAL");
+                });
     }
 
     /** Opens a database that a writer has open. All statements see it as the first one does. */
@@ -118,9 +131,32 @@ public final class DerivedDatabase implements AutoCloseable {
         DatabaseFiles.delete(file);
     }
 
+    /**
+     * Deletes a database and frees its space, without the help of those who have it open. Their
+     * statements fail from then on.
+     */
+    public static void discard(Path file) throws IOException {
+        // The index of the log is small and mapped, so it is only deleted.
+        DiskSpace.reclaim(file);
+        DiskSpace.reclaim(DatabaseFiles.beside(file, "-wal"));
+        DatabaseFiles.deleteLog(file);
+    }
+
     /** Whether the file was neither deleted nor replaced since it was opened. */
     public boolean isInPlace() {
         return identity.isInPlace();
+    }
+
+    /** Whether a statement has failed because the file is damaged. */
+    public boolean isDamaged() {
+        return isDamaged;
+    }
+
+    /** Deletes the file, unless another has taken its place. */
+    public void discard() throws StoreException {
+        if (isInPlace()) {
+            delete(file);
+        }
     }
 
     /** Begins a transaction that writes. Closing the database takes it back. */
@@ -131,6 +167,14 @@ public final class DerivedDatabase implements AutoCloseable {
                     SqliteConnections.begin(connection);
                     return null;
                 });
+    }
+
+    /** Lets statements fail with {@code FULL} once new pages would take more than this space. */
+    public void limitGrowth(long bytes) throws IOException {
+        // Each page is written twice: to the log, and then to the database.
+        long newPages = bytes / 2 / number("PRAGMA page_size");
+        long pages = Math.min(Integer.MAX_VALUE, number("PRAGMA page_count") + newPages);
+        runOnce("PRAGMA max_page_count=" + Math.max(1, pages));
     }
 
     public void commit() throws StoreException {
@@ -160,7 +204,7 @@ public final class DerivedDatabase implements AutoCloseable {
                 isWanted = visitor.read(row);
             }
         } catch (SQLException e) {
-            throw StoreException.of(file, e);
+            throw failure(e);
         }
     }
 
@@ -208,8 +252,15 @@ public final class DerivedDatabase implements AutoCloseable {
         try {
             return call.run();
         } catch (SQLException e) {
-            throw StoreException.of(file, e);
+            throw failure(e);
         }
+    }
+
+    /** Translates an error of this connection, and notes whether it shows damage. */
+    StoreException failure(SQLException cause) {
+        StoreException failure = StoreException.of(file, cause);
+        isDamaged |= failure.reason() == StoreException.Reason.DAMAGED;
+        return failure;
     }
 
     @Override

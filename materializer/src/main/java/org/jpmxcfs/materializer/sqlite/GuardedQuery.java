@@ -1,8 +1,6 @@
 package org.jpmxcfs.materializer.sqlite;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -13,11 +11,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConnection;
@@ -32,15 +26,10 @@ import org.sqlite.SQLiteLimits;
  * has no effect. So the growth of the whole process counts, which makes this unfit for a daemon.
  */
 public final class GuardedQuery {
-    private static final int MEMORY_MIB_MAX = 256;
     private static final int ROW_MIB_MAX = 2;
-    private static final Path PROCESS_STATUS = Path.of("/proc/self/status");
-    private static final Pattern RESIDENT = Pattern.compile("RssAnon:\\s*(\\d+) kB");
 
     /** So few steps of SQLite cannot allocate much. */
     private static final int STEPS_BETWEEN_LOOKS = 100;
-
-    private static final long MEMORY_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** Receives a result. */
     public interface Rows {
@@ -50,16 +39,19 @@ public final class GuardedQuery {
          * A value is a {@code Long}, a {@code Double} or a {@code String}. False ends the query.
          */
         boolean add(List<Optional<Object>> values);
+
+        /**
+         * The query has passed a limit inside one row or function, where SQLite cannot stop it.
+         * Only the end of the process does. Another thread calls this.
+         */
+        default void unstoppable(UserException violation) {}
     }
 
+    private final DerivedDatabase database;
     private final Connection connection;
-    private Duration limit = Duration.ZERO;
-    private long deadlineNanos;
-    private long residentKibMax;
-    private long lookedNanos; // when the memory was last looked at
-    private String excess = ""; // the limit that has ended the query
 
     public GuardedQuery(DerivedDatabase database) {
+        this.database = database;
         this.connection = database.connection();
     }
 
@@ -94,29 +86,37 @@ public final class GuardedQuery {
     /**
      * Runs a query.
      *
-     * @param time does not count the time that the receiver takes
+     * @param time includes the processor time of the receiver, but not its waits
      */
     public void run(String sql, Duration time, Rows rows) throws IOException {
         // As a subquery, nothing but a SELECT is valid.
-        String select = "SELECT * FROM (\n" + sql.replaceFirst("[;\\s]+$", "") + "\n)";
-        limit = time;
-        lookedNanos = System.nanoTime();
-        deadlineNanos = lookedNanos + time.toNanos();
-        residentKibMax = residentKib() + (MEMORY_MIB_MAX << 10);
-        try {
-            restrict();
-            try (PreparedStatement statement = connection.prepareStatement(select);
-                    ResultSet result = statement.executeQuery()) {
-                pass(result, rows);
+        String subquery = "(\n" + sql.replaceFirst("[;\\s]+$", "") + "\n)";
+        QueryWatchdog watchdog =
+                QueryWatchdog.start(time, reason -> rows.unstoppable(new UserException(reason)));
+        try (watchdog) {
+            restrict(watchdog);
+            try (PreparedStatement statement =
+                    connection.prepareStatement("SELECT * FROM " + subquery)) {
+                requireOneStatement(subquery);
+                try (ResultSet result = statement.executeQuery()) {
+                    pass(result, rows, watchdog);
+                }
             } finally {
                 ProgressHandler.clearHandler(connection);
             }
         } catch (SQLException e) {
-            throw new UserException(reason(e), e);
+            StoreException failure = database.failure(e);
+            throw database.isDamaged() ? failure : new UserException(reason(e, watchdog), e);
         }
     }
 
-    private void restrict() throws SQLException {
+    // SQLite ignores what follows a statement. Text that closes the bracket and ends the statement
+    // early is a syntax error within two brackets.
+    private void requireOneStatement(String subquery) throws SQLException {
+        connection.prepareStatement("SELECT * FROM (" + subquery + ")").close();
+    }
+
+    private void restrict(QueryWatchdog watchdog) throws SQLException {
         SQLiteConnection sqlite = (SQLiteConnection) connection;
         sqlite.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
         sqlite.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, ROW_MIB_MAX << 20);
@@ -126,40 +126,12 @@ public final class GuardedQuery {
                 new ProgressHandler() {
                     @Override
                     protected int progress() {
-                        excess = findExcess();
-                        return excess.isEmpty() ? 0 : 1;
+                        return watchdog.violation().isPresent() ? 1 : 0;
                     }
                 });
     }
 
-    private String findExcess() {
-        long nowNanos = System.nanoTime();
-        if (nowNanos - deadlineNanos > 0) {
-            return "the query takes more than %d s; narrow it, or raise --timeout"
-                    .formatted(limit.toSeconds());
-        }
-        if (nowNanos - lookedNanos < MEMORY_LOOK_NANOS) {
-            return "";
-        }
-        lookedNanos = nowNanos;
-        try {
-            return residentKib() > residentKibMax
-                    ? "the query needs more than %d MiB; narrow it".formatted(MEMORY_MIB_MAX)
-                    : "";
-        } catch (IOException e) {
-            return "the memory of the query cannot be measured: " + e.getMessage();
-        }
-    }
-
-    private static long residentKib() throws IOException {
-        Matcher resident = RESIDENT.matcher(Names.ofBytes(Files.readAllBytes(PROCESS_STATUS)));
-        if (!resident.find()) {
-            throw new IOException(PROCESS_STATUS + " has no line RssAnon");
-        }
-        return Long.parseLong(resident.group(1));
-    }
-
-    private void pass(ResultSet result, Rows rows) throws SQLException {
+    private void pass(ResultSet result, Rows rows, QueryWatchdog watchdog) throws SQLException {
         ResultSetMetaData form = result.getMetaData();
         List<String> columns = new ArrayList<>();
         for (int i = 1; i <= form.getColumnCount(); i++) {
@@ -179,9 +151,7 @@ public final class GuardedQuery {
                 }
                 values.add(value);
             }
-            long startNanos = System.nanoTime();
-            isWanted = rows.add(values);
-            deadlineNanos += System.nanoTime() - startNanos;
+            isWanted = watchdog.deliver(() -> rows.add(values));
         }
     }
 
@@ -192,9 +162,9 @@ public final class GuardedQuery {
         return value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : value;
     }
 
-    private String reason(SQLException failure) {
+    private String reason(SQLException failure, QueryWatchdog watchdog) {
         return switch (SQLiteErrorCode.getErrorCode(failure.getErrorCode())) {
-            case SQLITE_INTERRUPT -> excess;
+            case SQLITE_INTERRUPT -> watchdog.violation().orElseThrow();
             case SQLITE_TOOBIG ->
                     "a row of the result has more than %d MiB; narrow the query"
                             .formatted(ROW_MIB_MAX);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.UUID;
+import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.materializer.sqlite.ExternalWriteDetector.Touch;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.tree.Changes;
@@ -205,6 +206,17 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                         writer().commit(state); // records it, which OrphanedWal needs after a crash
                     }
                 });
+    }
+
+    /**
+     * Makes the last commit survive a power failure, and returns its last entry. Unlike {@link
+     * #checkpoint}, this needs no space.
+     */
+    public synchronized long sync() throws IOException {
+        if (DatabaseFiles.hasLog(file)) {
+            DurableFiles.sync(DatabaseFiles.beside(file, "-wal")); // SQLite holds no lock on it
+        }
+        return state.appliedIndex();
     }
 
     /**

@@ -1,0 +1,42 @@
+package org.jpmxcfs.materializer.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class QueryWatchdogTest {
+    private static final Duration LIMIT = Duration.ofMillis(500);
+
+    @Test
+    void shouldCountTheWorkOfADelivery() throws IOException {
+        try (QueryWatchdog watchdog = QueryWatchdog.start(LIMIT, reason -> {})) {
+            watchdog.deliver(
+                    () -> {
+                        while (watchdog.violation().isEmpty()) {
+                            Thread.onSpinWait();
+                        }
+                        return true;
+                    });
+
+            assertTrue(watchdog.violation().orElseThrow().contains("raise --timeout"));
+        }
+    }
+
+    /** The delivery waits until a second watchdog, which counts all time, has given up. */
+    @Test
+    void shouldNotCountTheWaitOfADelivery() throws IOException {
+        CompletableFuture<String> givenUp = new CompletableFuture<>();
+        try (QueryWatchdog counting = QueryWatchdog.start(LIMIT, givenUp::complete);
+                QueryWatchdog waiting = QueryWatchdog.start(LIMIT, reason -> {})) {
+            waiting.deliver(() -> givenUp.join().isEmpty());
+
+            assertEquals(Optional.of(givenUp.join()), counting.violation());
+            assertEquals(Optional.empty(), waiting.violation());
+        }
+    }
+}
