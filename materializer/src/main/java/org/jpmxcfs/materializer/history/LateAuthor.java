@@ -3,54 +3,85 @@ package org.jpmxcfs.materializer.history;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 
 /**
- * The user of earlier changes by a worker of Proxmox's API, who is known only when the request has
- * ended. Its entry is a line of the cluster log, which members of all versions store and pass on.
+ * The author of earlier entries, who was not known when they were written. Its entry is a line of
+ * the cluster log, which members of all versions store and pass on.
  *
- * @param origin id of the worker's node
- * @param by the worker, with the user and the request
+ * @param origin id of the node that has made the changes
  */
-public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by) {
-    private static final String TAG = "pveproxy"; // whose log has named the user
+public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by, Source source) {
     private static final int PRIORITY_INFO = 6;
     private static final Pattern TEXT =
             Pattern.compile(".*\\(entries ([0-9]{1,18}) to ([0-9]{1,18})\\)", Pattern.DOTALL);
 
-    /** The line for some entries. The author of its own entry must be {@code by}. */
+    /** How the author became known. */
+    public enum Source {
+        /** pveproxy has logged the request of a worker. It names only that worker's entries. */
+        ACCESS_LOG("pveproxy"),
+        /** The origin has reported it. It names all entries of that node in the range. */
+        REPORT("jpmxcfs-author");
+
+        private final String tag;
+
+        Source(String tag) {
+            this.tag = tag;
+        }
+    }
+
+    /** The user of a worker of Proxmox's API. */
+    public LateAuthor(long firstIndex, long lastIndex, int origin, Author by) {
+        this(firstIndex, lastIndex, origin, by, Source.ACCESS_LOG);
+    }
+
+    /** The line that names the user of a worker on this node. */
     public static LogMessage message(long firstIndex, long lastIndex, String node, Author by) {
+        return new LateAuthor(firstIndex, lastIndex, 0, by).message(node);
+    }
+
+    /** Its line, as a node logs it. The entry of the line must have this origin and author. */
+    public LogMessage message(String node) {
         String text = "%s (entries %d to %d)".formatted(by.apiRequest(), firstIndex, lastIndex);
-        return new LogMessage(PRIORITY_INFO, by.pid(), node, by.apiUser(), TAG, text.strip());
+        return new LogMessage(
+                PRIORITY_INFO, by.pid(), node, by.apiUser(), source.tag, text.strip());
     }
 
     /** What an entry says of earlier ones; empty for most. */
     public static Optional<LateAuthor> of(Entry entry) {
         if (!(entry.mutation() instanceof LogMessage line)
-                || !line.tag().equals(TAG)
+                || !entry.by().isKnown()
                 || !line.user().equals(entry.by().apiUser())) {
             return Optional.empty();
         }
         Matcher text = TEXT.matcher(line.text());
-        return text.matches()
-                ? Optional.of(
-                        new LateAuthor(
-                                Long.parseLong(text.group(1)),
-                                Long.parseLong(text.group(2)),
-                                entry.origin(),
-                                entry.by()))
-                : Optional.empty();
+        return Stream.of(Source.values())
+                .filter(source -> source.tag.equals(line.tag()) && text.matches())
+                .findFirst()
+                .map(
+                        source ->
+                                new LateAuthor(
+                                        Long.parseLong(text.group(1)),
+                                        Long.parseLong(text.group(2)),
+                                        entry.origin(),
+                                        entry.by(),
+                                        source));
     }
 
-    /** Whether this names the user of an entry. */
+    /** This author for all entries up to the last of a later one. */
+    public LateAuthor through(LateAuthor later) {
+        return new LateAuthor(firstIndex, later.lastIndex, origin, by, source);
+    }
+
+    /** Whether this names the author of an entry, which has this one so far. */
     public boolean covers(long index, int node, Author author) {
         return index >= firstIndex
                 && index <= lastIndex
                 && node == origin
-                && author.pid() == by.pid()
-                && author.awaitsUser();
+                && (source == Source.REPORT || (author.pid() == by.pid() && author.awaitsUser()));
     }
 
     /** A change with its user, if this names it; otherwise the same change. */
