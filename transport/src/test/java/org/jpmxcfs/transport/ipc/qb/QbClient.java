@@ -3,6 +3,8 @@ package org.jpmxcfs.transport.ipc.qb;
 import java.io.IOException;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Pointer;
+import jnr.ffi.types.size_t;
+import jnr.ffi.types.ssize_t;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.libc.Native;
 
@@ -14,9 +16,15 @@ public final class QbClient implements AutoCloseable {
     /** The buffer that Proxmox's client asks for. */
     public static final int BUFFER_BYTES = 1 << 20;
 
+    /** Adds the function for a client that reads no answers. */
+    public interface Library extends LibQbClient {
+        @ssize_t
+        long qb_ipcc_sendv(Pointer connection, Pointer pieces, @size_t long pieceCount);
+    }
+
     /** The library. */
-    public static final LibQbClient LIBRARY =
-            LibraryLoader.create(LibQbClient.class).failImmediately().load(LibQb.SONAME);
+    public static final Library LIBRARY =
+            LibraryLoader.create(Library.class).failImmediately().load(LibQb.SONAME);
 
     private static final int HEADER_BYTES = 24;
     private static final int TIMEOUT_MILLIS = 60_000;

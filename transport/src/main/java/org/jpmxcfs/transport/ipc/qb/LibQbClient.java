@@ -6,7 +6,7 @@ import jnr.ffi.types.ssize_t;
 
 /** The functions of libqb that a client needs, by their names in C. */
 public interface LibQbClient {
-    /** Connects; null, with errno set, when that fails. */
+    /** Connects; null when that fails. */
     Pointer qb_ipcc_connect(String name, @size_t long messageBytesMax);
 
     /** Sends a request made of pieces and waits for its answer; its size, or a negated errno. */
@@ -18,9 +18,6 @@ public interface LibQbClient {
             Pointer answer,
             @size_t long answerBytesMax,
             int timeoutMillis);
-
-    @ssize_t
-    long qb_ipcc_sendv(Pointer connection, Pointer pieces, @size_t long pieceCount);
 
     /** Closes a connection. */
     void qb_ipcc_disconnect(Pointer connection);

@@ -1,0 +1,108 @@
+package org.jpmxcfs.transport.ipc.qb;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.Optional;
+import jnr.ffi.Pointer;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.ipc.RequestReader;
+import org.jpmxcfs.transport.libc.Native;
+
+/**
+ * Reads and sets the status entries of a running pmxcfs, as Proxmox's tools do. Keys and node names
+ * are in the form of {@link Names}. One thread.
+ */
+public final class StatusClient {
+    private static final int SET_STATUS = 4;
+    private static final int GET_STATUS = 5;
+    private static final int NAME_BYTES = 256;
+    private static final int ANSWER_HEADER_BYTES = 24;
+    private static final int ERROR_AT = 16;
+    private static final int ENOENT = 2;
+    private static final int BUFFER_BYTES = 2 * StatusEntries.VALUE_BYTES_MAX;
+    private static final int TIMEOUT_MILLIS = 5_000;
+
+    private final String service;
+    private final LibQbClient library;
+    private final Pointer buffer = Native.bytes(BUFFER_BYTES); // a request, then its answer
+    private final Pointer vector = Native.pointers(buffer, buffer); // struct iovec
+
+    /** A client of the service with this name, which is {@code pve2} on Proxmox VE. */
+    public StatusClient(String service) throws IOException {
+        this.service = service;
+        try {
+            library = Native.load(LibQbClient.class, LibQb.SONAME);
+        } catch (LinkageError missing) {
+            throw new IOException("no library " + LibQb.SONAME + "; install libqb100", missing);
+        }
+    }
+
+    /** Connects. This waits for as long as the service is frozen. */
+    public Connection connect() throws IOException {
+        Pointer handle = library.qb_ipcc_connect(service, BUFFER_BYTES);
+        if (handle == null) {
+            throw new IOException("the IPC service " + service + " accepts no connection");
+        }
+        return new Connection(handle);
+    }
+
+    /** An open connection. After a failure it can only be closed. */
+    public final class Connection implements AutoCloseable {
+        private final Pointer handle;
+
+        private Connection(Pointer handle) {
+            this.handle = handle;
+        }
+
+        /** The entry of a node; empty if it has none. */
+        public Optional<byte[]> get(String node, String key) throws IOException {
+            return request(GET_STATUS, key, field(node));
+        }
+
+        /** Sets an entry of this node, which the service sends to all others. */
+        public void set(String key, byte[] value) throws IOException {
+            if (value.length > StatusEntries.VALUE_BYTES_MAX) {
+                throw new IllegalArgumentException("status entry of " + value.length + " bytes");
+            }
+            request(SET_STATUS, key, value);
+        }
+
+        private Optional<byte[]> request(int number, String key, byte[] body) throws IOException {
+            int size = RequestReader.HEADER_BYTES + NAME_BYTES + body.length;
+            ByteBuffer request = ByteBuffer.allocate(size).order(ByteOrder.nativeOrder());
+            request.putInt(number).putInt(0).putInt(size).putInt(0).put(field(key)).put(body);
+            buffer.put(0, request.array(), 0, size);
+            vector.putLong(Long.BYTES, size);
+            long result =
+                    library.qb_ipcc_sendv_recv(
+                            handle, vector, 1, buffer, BUFFER_BYTES, TIMEOUT_MILLIS);
+            if (result < ANSWER_HEADER_BYTES) {
+                throw new IOException("the IPC service " + service + " does not answer");
+            }
+            int errno = -buffer.getInt(ERROR_AT);
+            if (errno == ENOENT) {
+                return Optional.empty();
+            }
+            if (errno > 0) {
+                throw new IOException(
+                        "the IPC service %s refuses a request: errno %d".formatted(service, errno));
+            }
+            byte[] data = new byte[(int) result - ANSWER_HEADER_BYTES];
+            buffer.get(ANSWER_HEADER_BYTES, data, 0, data.length);
+            return Optional.of(data);
+        }
+
+        @Override
+        public void close() {
+            library.qb_ipcc_disconnect(handle);
+        }
+    }
+
+    /** The service takes the last byte for a NUL, so a longer name is cut off. */
+    private static byte[] field(String name) {
+        return Arrays.copyOf(Names.toBytes(name), NAME_BYTES);
+    }
+}
