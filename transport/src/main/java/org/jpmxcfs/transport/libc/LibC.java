@@ -33,5 +33,7 @@ public interface LibC {
 
     int bind(int fd, @In byte[] address, int length);
 
+    int setsockopt(int fd, int level, int name, @In int[] value, int length);
+
     void free(Pointer memory);
 }

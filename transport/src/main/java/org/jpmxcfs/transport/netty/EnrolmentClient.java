@@ -57,7 +57,7 @@ public final class EnrolmentClient {
         // Before connecting: it takes time, and the member closes silent connections soon.
         ChainTrust trust = ChainTrust.byFingerprint(authorityFingerprint);
         SSLContext context = Tls.context(null, trust);
-        Socket plain = new Socket();
+        Socket plain = SmallSegments.open().socket();
         AtomicBoolean isTimedOut = new AtomicBoolean();
         // One time limit for everything: a socket's own timeout restarts with each read.
         CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)

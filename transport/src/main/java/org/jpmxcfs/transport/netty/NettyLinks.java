@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.netty;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +92,9 @@ public final class NettyLinks implements Links, AutoCloseable {
     // By key: however long the loop is held up, one value of each waits for it. Any thread.
     private final Map<String, byte[]> unpublished = new ConcurrentHashMap<>();
     private final Map<Integer, PeerLink> byId = new HashMap<>();
+    private MtuProbe probe; // the newest; null before the first
+    private long probedNanos;
+    private int probeCount;
     private boolean hasMembers;
     private long lastLinkedNanos; // when any peer was last linked
     private List<Member> members = List.of(); // at the last call of connect()
@@ -200,6 +207,19 @@ public final class NettyLinks implements Links, AutoCloseable {
                 detours.getOrDefault(member.id(), List.of()));
     }
 
+    /** A host name is resolved on another thread, because an answer can take seconds. */
+    CompletionStage<InetSocketAddress> resolve(LinkAddress to) {
+        boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(to.host()) != null;
+        Executor thread = isNumeric ? Runnable::run : resolver;
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> new InetSocketAddress(to.host(), to.port()), thread);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(
+                    new IOException("too many host names wait for the name service", e));
+        }
+    }
+
     private void drop(PeerLink peerLink) {
         byId.remove(peerLink.member().id());
         peerLink.close();
@@ -277,6 +297,7 @@ public final class NettyLinks implements Links, AutoCloseable {
         try {
             advance(System.nanoTime());
             checkAll();
+            probeMtu();
             restNanos = Math.max(BUSY_TICK_NANOS, dialMissing());
         } catch (RuntimeException e) {
             LOG.error("links: a turn was not finished", e);
@@ -307,10 +328,36 @@ public final class NettyLinks implements Links, AutoCloseable {
         }
     }
 
-    /** Returns the time until more is to be dialled, up to that of an idle tick. */
-    private long dialMissing() {
+    private void probeMtu() {
+        if (probe != null) {
+            probe.tick();
+        }
+        if (nanos - probedNanos < MtuProbe.INTERVAL_NANOS) {
+            return;
+        }
+        probedNanos = nanos;
+        List<PeerPath> paths = paths().stream().filter(PeerPath::canBeProbed).toList();
+        if (!paths.isEmpty()) {
+            closeProbe();
+            probe = new MtuProbe(this, paths.get(Math.floorMod(probeCount++, paths.size())));
+        }
+    }
+
+    private void closeProbe() {
+        if (probe != null) {
+            probe.close();
+        }
+    }
+
+    private List<PeerPath> paths() {
         List<PeerPath> paths = new ArrayList<>();
         byId.values().forEach(peerLink -> paths.addAll(peerLink.paths()));
+        return paths;
+    }
+
+    /** Returns the time until more is to be dialled, up to that of an idle tick. */
+    private long dialMissing() {
+        List<PeerPath> paths = paths();
         long securing = paths.stream().filter(PeerPath::isSecuring).count();
         long restNanos = IDLE_TICK_NANOS;
         for (PeerPath path : paths) {
@@ -407,6 +454,7 @@ public final class NettyLinks implements Links, AutoCloseable {
 
     private void closeAll() {
         sockets.close();
+        closeProbe();
         List.copyOf(unidentified).forEach(connection -> connection.end(""));
         List.copyOf(byId.values()).forEach(this::drop);
         nextTick.clear();

@@ -3,6 +3,8 @@ package org.jpmxcfs.transport.netty;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -13,7 +15,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -25,11 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.jpmxcfs.log.model.LinkAddress;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.RareWarnings;
 import org.jpmxcfs.transport.pki.Certificates;
@@ -102,6 +99,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     private long pingedNanos;
     private long messageNanos;
     private boolean isRefused;
+    private boolean isProbe; // of the MTU, whose end is no fault
 
     // By System.nanoTime(), since the time of the last tick is too coarse to compare paths.
     private long exactHeardNanos;
@@ -118,8 +116,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     static PeerConnection dial(NettyLinks links, PeerPath path) {
         PeerConnection connection = new PeerConnection(links, true);
         connection.path = path;
-        connection
-                .resolve(path.address())
+        links.resolve(path.address())
                 .whenCompleteAsync(
                         (address, failure) -> {
                             if (failure != null) {
@@ -137,28 +134,16 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     static PeerConnection accept(NettyLinks links, SocketChannel channel) {
         PeerConnection connection = new PeerConnection(links, false);
         connection.from = channel.remoteAddress();
+        channel.pipeline().addLast(new MtuProbe.Responder(connection));
         connection.prepare(channel);
         return connection;
-    }
-
-    /** A host name is resolved on another thread, because an answer can take seconds. */
-    private CompletionStage<InetSocketAddress> resolve(LinkAddress to) {
-        boolean isNumeric = NetUtil.createByteArrayFromIpAddressString(to.host()) != null;
-        Executor thread = isNumeric ? Runnable::run : links.resolver;
-        try {
-            return CompletableFuture.supplyAsync(
-                    () -> new InetSocketAddress(to.host(), to.port()), thread);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    new IOException("too many host names wait for the name service", e));
-        }
     }
 
     private void connect(InetSocketAddress address) {
         channel =
                 new Bootstrap()
                         .group(links.loop)
-                        .channel(NioSocketChannel.class)
+                        .channelFactory((ChannelFactory<Channel>) PeerConnection::newChannel)
                         .handler(
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
@@ -174,6 +159,14 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                                     }
                                 })
                         .channel();
+    }
+
+    private static Channel newChannel() {
+        try {
+            return new NioSocketChannel(SmallSegments.open());
+        } catch (IOException e) {
+            throw new ChannelException(e);
+        }
     }
 
     private void prepare(SocketChannel fresh) {
@@ -344,6 +337,15 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     /** Whether the version of the peer keeps a connection on each path. */
     boolean knowsPaths() {
         return Tls.knowsPaths(tls());
+    }
+
+    /** Whether the version of the peer answers an {@link MtuProbe}. */
+    boolean knowsProbes() {
+        return Tls.knowsProbes(tls());
+    }
+
+    void markAsProbe() {
+        isProbe = true;
     }
 
     boolean isSilentFor(long nanos) {
@@ -555,9 +557,16 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         long silence = nowNanos - (isPingPending ? Math.max(heardNanos, pingedNanos) : heardNanos);
         if (isPingPending && silence > links.settings.silenceNanos()) {
             end("nothing heard for " + seconds(links.settings.silenceNanos()));
-        } else if (!isPingPending && isPingDue(nowNanos)) {
+        } else if (isPingDue(nowNanos)) {
+            ping();
+        }
+    }
+
+    /** Sends a ping, unless one waits for its answer. */
+    void ping() {
+        if (!isPingPending) {
             isPingPending = true;
-            pingedNanos = nowNanos;
+            pingedNanos = links.nanos;
             sendNow(new Frame.Ping(System.nanoTime()));
         }
     }
@@ -589,7 +598,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         if (path != null) {
             path.onEnded(this, openNanos, why);
         }
-        if (!isDialled && !why.isEmpty()) {
+        if (!isDialled && !isProbe && !why.isEmpty()) {
             links.log.warn(from.getAddress(), "connection from " + peerText() + " closed: " + why);
         }
     }

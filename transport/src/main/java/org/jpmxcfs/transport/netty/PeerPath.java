@@ -45,6 +45,7 @@ final class PeerPath {
     private int failures;
     private String fault = "";
     private boolean isRefused;
+    private boolean dropsLargePackets;
 
     PeerPath(NettyLinks links, PeerLink peer, int number) {
         this.links = links;
@@ -72,6 +73,7 @@ final class PeerPath {
             }
         }
         address = next;
+        dropsLargePackets = false;
         failures = 0;
         fault = "";
         isRefused = false;
@@ -229,8 +231,26 @@ final class PeerPath {
         return isRefused;
     }
 
+    boolean canBeProbed() {
+        return address != null && !isDetour() && isUp() && open().knowsProbes();
+    }
+
+    /** Takes the result of an {@link MtuProbe}. */
+    void setDropsLargePackets(boolean drops) {
+        if (drops == dropsLargePackets) {
+            return;
+        }
+        dropsLargePackets = drops;
+        if (drops) {
+            LOG.warn("link {} to {} drops large packets: check its MTU", number, text());
+        } else {
+            LOG.info("link {} to {} carries large packets again", number, text());
+        }
+        peer.scheduleReview();
+    }
+
     LinkStatus.Path status() {
-        return new LinkStatus.Path(address, isUp(), fault);
+        return new LinkStatus.Path(address, isUp(), fault, dropsLargePackets);
     }
 
     /** The peer, and its address on this path if that is known. */

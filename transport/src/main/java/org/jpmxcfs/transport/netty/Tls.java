@@ -25,14 +25,18 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 final class Tls implements AutoCloseable {
     static final String PROTOCOL = "TLSv1.3";
 
+    /** The protocol inside TLS of nodes that also answer an {@link MtuProbe}. */
+    private static final String WITH_PROBES = "jpmxcfs/6";
+
     /** The protocol inside TLS in which two nodes keep a connection on each {@link PeerPath}. */
     private static final String WITH_PATHS = "jpmxcfs/5";
 
     /**
      * The protocols that this version speaks, the best first; nodes agree on one in the handshake
-     * (ALPN, RFC 7301). The older one has the same frames, and one connection for two nodes.
+     * (ALPN, RFC 7301). The oldest has the same frames, and one connection for two nodes.
      */
-    private static final List<String> LINK_PROTOCOLS = List.of(WITH_PATHS, "jpmxcfs/4");
+    private static final List<String> LINK_PROTOCOLS =
+            List.of(WITH_PROBES, WITH_PATHS, "jpmxcfs/4");
 
     private static final int WAITING_MAX = 1024;
     private static final long CLOSE_MILLIS_MAX = 200;
@@ -125,7 +129,11 @@ final class Tls implements AutoCloseable {
     }
 
     static boolean knowsPaths(SslHandler handler) {
-        return WITH_PATHS.equals(handler.engine().getApplicationProtocol());
+        return knowsProbes(handler) || WITH_PATHS.equals(handler.engine().getApplicationProtocol());
+    }
+
+    static boolean knowsProbes(SslHandler handler) {
+        return WITH_PROBES.equals(handler.engine().getApplicationProtocol());
     }
 
     @Override

@@ -26,6 +26,12 @@ public record LinkStatus(
      * The connection to one address of the member.
      *
      * @param fault why it has ended or cannot be made; empty if it is up, or not tried yet
+     * @param dropsLargePackets whether the network was last found to have a smaller MTU than the
+     *     interfaces
      */
-    public record Path(LinkAddress address, boolean isUp, String fault) {}
+    public record Path(LinkAddress address, boolean isUp, String fault, boolean dropsLargePackets) {
+        public Path(LinkAddress address, boolean isUp, String fault) {
+            this(address, isUp, fault, false);
+        }
+    }
 }
