@@ -97,6 +97,9 @@ public interface Sequencer extends AutoCloseable {
         return false;
     }
 
+    /** The node is about to stop: from here on no mutation waits for Raft longer than 5 s. */
+    default void prepareStop() {}
+
     /** Stops accepting mutations and waits for those under way. */
     @Override
     default void close() {}

@@ -10,7 +10,7 @@ import org.jpmxcfs.bench.simulation.ClusterScenario;
 /**
  * Known faults, each built in by changing one place of a source file. A new one names a program
  * that had it or a paper that warns of it, and the scenario in which it does harm; {@code
- * docs/reference/guarantees.md} lists it.
+ * docs/internals/fault-injection.md} lists it.
  */
 enum SabotageKind {
     SHORTER_JOURNAL_ELECTED(
@@ -215,8 +215,8 @@ enum SabotageKind {
             "a member keeps its quorum while others answer its pre-votes",
             "own rule",
             "transport.raft.core.Replica",
-            "if (step.hasHeardLeader) {",
-            "if (step.hasHeardLeader || isElecting) {",
+            "if (termState.voteReceived(from, reply, step)) {",
+            "contact.heardLeader(0); if (termState.voteReceived(from, reply, step)) {",
             ClusterScenario.PARTIAL_PARTITION,
             1),
 
@@ -224,17 +224,44 @@ enum SabotageKind {
             "a member keeps its quorum while its thread hangs",
             "own rule",
             "transport.raft.core.LeaderContact",
-            "new QuorumLease.Until(atNanos + RaftSettings.LEASE_NANOS)",
+            "new QuorumLease.Until(endNanos)",
             "QuorumLease.UNLIMITED",
             ClusterScenario.HANGING_MEMBER,
             1),
+
+    OLD_MESSAGE_RENEWS_QUORUM(
+            "a member gets quorum from messages that have waited while it hung",
+            "own rule",
+            "transport.raft.core.LeaderContact",
+            "backlogNanos > 0 ? pausedAtNanos : nowNanos",
+            "nowNanos",
+            ClusterScenario.HANGING_MEMBER,
+            1),
+
+    QUORUM_FAR_BEHIND(
+            "a member has quorum though it is far behind",
+            "own rule",
+            "transport.raft.core.LeaderContact",
+            "oldest.committedIndex() <= index",
+            "index >= 0",
+            ClusterScenario.LAGGING_MEMBER,
+            5),
+
+    ELECTION_ENDS_QUORUM(
+            "a member loses its quorum during an election",
+            "own rule",
+            "transport.raft.core.Replica",
+            "return recoveryDoubt.isSettled() ?",
+            "return recoveryDoubt.isSettled() && termState.leader() != 0 ?",
+            ClusterScenario.SHORT_STALLS,
+            5),
 
     LINK_MEANS_ONLINE(
             "a member counts as online because it has a link",
             "own rule",
             "transport.raft.node.Presence",
-            "&& quorate.contains(member)",
-            "",
+            "return quorate.contains(member)",
+            "return contactNanos.containsKey(member)",
             ClusterScenario.PARTIAL_PARTITION,
             1),
 

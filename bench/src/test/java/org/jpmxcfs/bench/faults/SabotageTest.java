@@ -22,7 +22,7 @@ class SabotageTest {
     }
 
     @Test
-    void shouldBeListedInTheGuarantees() throws IOException {
+    void shouldBeListedInTheDocs() throws IOException {
         List<String> rows =
                 Stream.of(SabotageKind.values())
                         .map(
@@ -30,7 +30,7 @@ class SabotageTest {
                                         "| %s | %s | %d |"
                                                 .formatted(k.text(), k.knownFrom(), k.seedsMax()))
                         .toList();
-        List<String> page = Files.readAllLines(Path.of("../docs/reference/guarantees.md"));
+        List<String> page = Files.readAllLines(Path.of("../docs/internals/fault-injection.md"));
 
         assertEquals(rows, page.stream().filter(rows::contains).toList());
     }

@@ -1,9 +1,12 @@
 package org.jpmxcfs.bench.simulation;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.core.Input;
 import org.jpmxcfs.transport.raft.core.Role;
@@ -15,10 +18,12 @@ import org.jpmxcfs.transport.seeds.Violation;
  * What one start of a node tells Proxmox, checked against what has happened to it.
  *
  * <ul>
- *   <li>It is not quorate once it has heard no leader for 2 s, also while it is paused. A leader
+ *   <li>It is not quorate once it has heard no leader for 10 s, also while it is paused. A leader
  *       hears itself as long as it hears a majority.
+ *   <li>It is not quorate while it lacks an entry that a leader said 10 s ago is committed.
  *   <li>It counts a member as online only while that can take changes, apart from the time that the
- *       news takes.
+ *       news takes, or is unreachable for less than 10 s.
+ *   <li>While only short stalls happen, it stays quorate and counts all members as online.
  * </ul>
  *
  * <p>Links and reports are modelled: a node learns of both each {@link #LOOK_NANOS}.
@@ -27,15 +32,23 @@ final class Claims {
     static final long LOOK_NANOS = 100_000_000;
 
     /** The documented limit, deliberately not the program's constant. */
-    private static final long SILENCE_NANOS_MAX = 2_000_000_000;
+    private static final long SILENCE_NANOS_MAX = 10_000_000_000L;
+
+    /** A node cannot tell a message that has waited for it no longer from a new one. */
+    private static final long UNNOTICED_NANOS_MAX = 600_000_000;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
 
+    private record Notice(long committedIndex, long atNanos) {}
+
     private final Simulation simulation;
     private final SimulatedNode node;
-    private final Presence presence = new Presence();
+    private final Presence presence;
+    private final Map<Integer, Long> unlinkedNanos = new HashMap<>(); // by member, while awake
+    private final Deque<Notice> notices = new ArrayDeque<>(); // of the last 10 s
     private final Map<Integer, Long> heardNanos = new HashMap<>(); // by sender
     private long leaderHeardNanos = NEVER;
+    private long requiredIndex; // by the newest notice that is older
     private long ledTerm;
     private long electedNanos;
     private long quorateNanos = NEVER; // the last look at which it took changes
@@ -43,6 +56,7 @@ final class Claims {
     Claims(Simulation simulation, SimulatedNode node) {
         this.simulation = simulation;
         this.node = node;
+        this.presence = new Presence(simulation::now);
     }
 
     boolean isQuorate() {
@@ -50,33 +64,45 @@ final class Claims {
     }
 
     boolean showsOnline(SimulatedNode other) {
-        return presence.isOnline(other.id());
+        return presence.isPresumedOnline(other.id());
     }
 
-    /** The replica has processed an input. */
-    void stepped(Input input) {
+    /** The replica has processed an input, which may have waited for the end of a pause. */
+    void stepped(Input input, long arrivedNanos) {
         long now = simulation.now();
+        long heard = now - arrivedNanos > UNNOTICED_NANOS_MAX ? arrivedNanos : now;
         long term = node.replica().termState().term();
         if (input instanceof Input.Received received) {
-            heardNanos.put(received.from(), now);
-            if (isOfLeader(received.message()) && received.message().term() == term) {
-                leaderHeardNanos = now;
+            heardNanos.put(received.from(), heard);
+            OptionalLong committed = committedByLeader(received.message());
+            if (committed.isPresent() && received.message().term() == term) {
+                leaderHeardNanos = Math.max(leaderHeardNanos, heard);
+                notices.addLast(new Notice(committed.getAsLong(), heard));
             }
         }
         if (node.replica().termState().role() == Role.LEADER) {
             if (ledTerm != term) {
                 ledTerm = term;
-                electedNanos = now;
+                electedNanos = heard;
+                notices.clear();
+                requiredIndex = 0;
             }
             leaderHeardNanos = Math.max(leaderHeardNanos, majorityHeardNanos());
         }
     }
 
-    private static boolean isOfLeader(Message message) {
-        return message instanceof Message.Append
-                || message instanceof Message.Heartbeat
-                || message instanceof Message.Committed
-                || message instanceof Message.SnapshotChunk;
+    /** What a message says is committed; empty if it is not one of a leader. */
+    private static OptionalLong committedByLeader(Message message) {
+        if (message instanceof Message.Append append) {
+            return OptionalLong.of(append.committed());
+        } else if (message instanceof Message.Heartbeat heartbeat) {
+            return OptionalLong.of(heartbeat.committed());
+        } else if (message instanceof Message.Committed committed) {
+            return OptionalLong.of(committed.committed());
+        } else if (message instanceof Message.SnapshotChunk chunk) {
+            return OptionalLong.of(chunk.mark().index());
+        }
+        return OptionalLong.empty();
     }
 
     private long majorityHeardNanos() {
@@ -92,7 +118,13 @@ final class Claims {
     }
 
     void checkQuorum() {
+        while (!notices.isEmpty()
+                && simulation.now() - notices.getFirst().atNanos() >= SILENCE_NANOS_MAX) {
+            requiredIndex = notices.removeFirst().committedIndex();
+        }
         if (!isQuorate()) {
+            Violation.unless(
+                    !simulation.isSteady(node), "quorum: node %d loses it in a stall", node.id());
             return;
         }
         quorateNanos = simulation.now();
@@ -102,6 +134,12 @@ final class Claims {
                 "quorum: node %d claims it %d ms after it has heard a leader",
                 node.id(),
                 silentNanos / 1_000_000);
+        Violation.unless(
+                node.state().index() >= requiredIndex,
+                "quorum: node %d claims it at entry %d, though %d was committed 10 s ago",
+                node.id(),
+                node.state().index(),
+                requiredIndex);
     }
 
     /** Learns of links and reports, and checks who is online; after all have checked quorum. */
@@ -112,13 +150,28 @@ final class Claims {
         for (SimulatedNode other : simulation.nodes()) {
             if (other != node) {
                 learnOf(other);
-                Violation.unless(
-                        !showsOnline(other) || other.claims().hasTakenChangesJustNow(),
-                        "online: node %d shows node %d, which takes no changes",
-                        node.id(),
-                        other.id());
+                checkOnline(other);
             }
         }
+    }
+
+    private void checkOnline(SimulatedNode other) {
+        if (!showsOnline(other)) {
+            Violation.unless(
+                    !simulation.isSteady(node) || !simulation.isSteady(other),
+                    "online: node %d drops node %d in a stall",
+                    node.id(),
+                    other.id());
+            return;
+        }
+        long unlinked = unlinkedNanos.getOrDefault(other.id(), 0L);
+        Violation.unless(
+                unlinked == 0
+                        ? other.claims().hasTakenChangesJustNow()
+                        : unlinked < SILENCE_NANOS_MAX,
+                "online: node %d shows node %d, which takes no changes",
+                node.id(),
+                other.id());
     }
 
     private void learnOf(SimulatedNode other) {
@@ -129,6 +182,9 @@ final class Claims {
         presence.linkChanged(other.id(), isLinked);
         if (isLinked) {
             presence.announced(other.id(), other.claims().isQuorate());
+            unlinkedNanos.remove(other.id());
+        } else {
+            unlinkedNanos.merge(other.id(), LOOK_NANOS, Long::sum);
         }
     }
 

@@ -9,7 +9,7 @@ import org.jpmxcfs.log.model.Mutation;
 /** Asks for mutations on all nodes, and keeps their answers. */
 final class Clients {
     private static final long SECOND = 1_000_000_000L;
-    private static final long ANSWER_NANOS_MAX = 2 * SECOND;
+    private static final long ANSWER_NANOS_MAX = 30 * SECOND;
 
     private final Simulation simulation;
     private final RandomGenerator random;

@@ -67,6 +67,15 @@ public enum ClusterScenario implements LongConsumer {
     /** The thread of a member hangs, as on its disk, while the others go on. */
     HANGING_MEMBER(ClusterScenario::hangOneAfterAnother),
 
+    /** Networks and disks stall for up to 5 s. */
+    SHORT_STALLS(Outages::playShort),
+
+    /** They stall for longer than the quorum lasts. */
+    LONG_STALL(Outages::playLong),
+
+    /** A follower falls far behind. */
+    LAGGING_MEMBER(Outages::playLagging),
+
     /** A member joins over a slow line while another one is down. */
     SLOW_NEWCOMER(ClusterScenario::joinSlowly),
 
@@ -300,7 +309,7 @@ public enum ClusterScenario implements LongConsumer {
         SimulatedNode leader = run.leader();
         long term = leader.replica().termState().term();
         run.network().separate(List.of(leader.id()), ids(others(run, leader).subList(0, 1)));
-        run.runFor(10 * SECONDS);
+        run.runFor(12 * SECONDS);
         run.settle();
         Violation.unless(
                 run.leader() == leader && leader.replica().termState().term() == term,
@@ -310,8 +319,10 @@ public enum ClusterScenario implements LongConsumer {
     private static void hangOneAfterAnother(long seed) {
         Simulation run = Simulation.settled(seed, Plan.calm(3));
         for (SimulatedNode node : List.of(others(run, run.leader()).get(0), run.leader())) {
-            node.pause(5 * SECONDS);
-            run.runFor(5 * SECONDS);
+            node.pause(12 * SECONDS);
+            run.runFor(SECONDS);
+            run.connectOnly(others(run, node).toArray(SimulatedNode[]::new));
+            run.runFor(12 * SECONDS); // it awakes, and reads what was sent long ago
             run.settle();
         }
     }

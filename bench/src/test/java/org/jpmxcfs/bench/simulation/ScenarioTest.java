@@ -394,7 +394,7 @@ class ScenarioTest {
         run.network().separate(few, many);
 
         // when it has had time to notice
-        run.runFor(1700 * MILLIS);
+        run.runFor(11 * SECONDS);
         long onOld = run.clients().submit(old);
         long onBeside = run.clients().submit(beside);
 
@@ -415,7 +415,7 @@ class ScenarioTest {
 
         // when one follower is heard but hears nothing, and then hears again
         run.nodes().forEach(n -> run.network().cutOneWay(n.id(), deaf.id()));
-        run.runFor(10 * SECONDS);
+        run.runFor(11 * SECONDS);
         assertFalse(deaf.replica().isQuorate());
         run.settle();
 
@@ -437,7 +437,7 @@ class ScenarioTest {
 
             // when
             run.network().separate(List.of(leader.id()), List.of(cut.id()));
-            run.runFor(2200 * MILLIS);
+            run.runFor(10_200 * MILLIS);
 
             // then it refuses at once, and the member that reaches both knows
             long token = run.clients().submit(cut);
@@ -559,7 +559,7 @@ class ScenarioTest {
         run.runFor(5 * SECONDS);
         SimulatedNode last = run.leader();
         voters.stream().map(run::node).filter(n -> n != last).forEach(SimulatedNode::crash);
-        run.runFor(2 * SECONDS);
+        run.runFor(11 * SECONDS);
         assertFalse(last.replica().isQuorate());
         assertTrue(standbys.stream().noneMatch(node -> node.replica().isQuorate()));
         run.settle();

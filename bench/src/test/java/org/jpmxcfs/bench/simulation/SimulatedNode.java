@@ -215,16 +215,20 @@ final class SimulatedNode
     }
 
     void step(Input input) {
+        step(input, simulation.now());
+    }
+
+    private void step(Input input, long arrivedNanos) {
         if (!isUp()) {
             return;
         }
         if (paused) {
-            whilePaused.addLast(() -> step(input));
+            whilePaused.addLast(() -> step(input, arrivedNanos));
             return;
         }
         try {
             Step taken = replica.step(input, simulation.now());
-            claims.stepped(input);
+            claims.stepped(input, arrivedNanos);
             carryOut(taken);
         } catch (ContradictionException outvoted) {
             rejoin();

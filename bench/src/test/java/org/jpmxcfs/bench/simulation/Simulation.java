@@ -44,6 +44,7 @@ final class Simulation {
     private long now;
     private long eventCount;
     private boolean calm;
+    private boolean isSteady;
 
     Simulation(long seed, Plan plan) {
         this.random = new SplittableRandom(seed);
@@ -297,6 +298,15 @@ final class Simulation {
     /** Copies of the tree for others: whoever makes one as of an entry, it is the same. */
     Map<Long, FakeStore> copies() {
         return copies;
+    }
+
+    /** Only short stalls happen from here on, which no member may tell Proxmox of. */
+    void expectSteady() {
+        isSteady = true;
+    }
+
+    boolean isSteady(SimulatedNode node) {
+        return isSteady && wanted.contains(member(node.id()));
     }
 
     boolean isCalm() {

@@ -28,6 +28,12 @@ class SimulationTest {
         assertTrue(tally.acknowledged() > 50 * SEEDS, () -> "hardly any work: " + tally);
     }
 
+    @Test
+    void shouldRideThroughShortStallsAndGiveUpQuorumInLongOnes() {
+        Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SHORT_STALLS);
+        Seeds.play(FIRST, SEEDS / 10, ClusterScenario.LONG_STALL);
+    }
+
     /**
      * 735: a leader that was removed while it was elected, and could not make itself a voter.
      * 110453: a fault of the simulation that came after all were healed, and took a request along.

@@ -15,6 +15,7 @@ final class Follower {
     private final TermState termState;
     private final Log log;
     private final RecoveryDoubt recoveryDoubt;
+    private final LeaderContact contact;
     private final long committedAtStart; // index
 
     private long matchedTerm;
@@ -27,31 +28,34 @@ final class Follower {
     private byte[] snapshotDigest;
     private long snapshotBytes; // received without a gap
 
-    Follower(TermState termState, Log log, RecoveryDoubt recoveryDoubt) {
+    Follower(TermState termState, Log log, RecoveryDoubt recoveryDoubt, LeaderContact contact) {
         this.termState = termState;
         this.log = log;
         this.recoveryDoubt = recoveryDoubt;
+        this.contact = contact;
         this.committedAtStart = log.committedIndex();
     }
 
     /**
      * Follows the sender if it leads the newest known term.
      *
+     * @param committed index up to which the message says that entries are committed
      * @return false if its term has passed; the reply then contains the newer one
      */
-    private boolean follow(int from, long term, Step step) {
+    private boolean follow(int from, long term, long committed, Step step) {
         if (term < termState.term()) {
             return false;
         }
         termState.enterIfNewer(term, step);
         termState.follow(from, step);
+        contact.heardLeader(committed);
         return true;
     }
 
     // --- entries --------------------------------------------------------------------------------
 
     void append(int from, Message.Append append, Step step) {
-        if (!follow(from, append.term(), step)) {
+        if (!follow(from, append.term(), append.committed(), step)) {
             reply(from, append.prevIndex(), false, 0, 0, step);
             return;
         }
@@ -141,7 +145,7 @@ final class Follower {
      * second one is left out if it would say the same.
      */
     void heartbeat(int from, Message.Heartbeat heartbeat, Step step) {
-        boolean isFollowing = follow(from, heartbeat.term(), step);
+        boolean isFollowing = follow(from, heartbeat.term(), heartbeat.committed(), step);
         if (isFollowing) {
             recoveryDoubt.heardLeader(heartbeat.echo(), heartbeat.lastIndex());
             if (!log.isInstalling) {
@@ -164,7 +168,7 @@ final class Follower {
     }
 
     void committed(int from, Message.Committed committed, Step step) {
-        if (follow(from, committed.term(), step) && !log.isInstalling) {
+        if (follow(from, committed.term(), committed.committed(), step) && !log.isInstalling) {
             learnCommitted(committed.committed(), step);
         }
     }
@@ -228,7 +232,7 @@ final class Follower {
 
     void snapshotChunk(int from, Message.SnapshotChunk chunk, Step step) {
         boolean isHeld = false;
-        if (follow(from, chunk.term(), step)) {
+        if (follow(from, chunk.term(), chunk.mark().index(), step)) {
             isHeld = commitIfHeld(chunk.mark());
             if (isHeld) {
                 recordMatch(Math.max(chunk.mark().index(), log.committedIndex()));

@@ -1,52 +1,110 @@
 package org.jpmxcfs.transport.raft.core;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * When this replica last heard a leader or, as the leader, a majority. The others may have gone on
- * without it since, so its quorum ends {@link RaftSettings#LEASE_NANOS} later.
+ * When this replica's state was last known to be current. The others may have gone on without it
+ * since, so its quorum ends {@link RaftSettings#LEASE_NANOS} later.
+ *
+ * <p>A follower's state is current as of a message of the leader, once it has applied what that
+ * message said is committed. A leader's is current as of the answers of a majority.
  *
  * <p>Unlike election timeouts, these times include pauses of this replica: its state ages in them.
  */
 final class LeaderContact {
+    private record Contact(long committedIndex, long atNanos) {}
+
+    /** After a pause, messages that have waited are read within this time. */
+    private static final long BACKLOG_NANOS = RaftSettings.ELECTION_NANOS_MIN;
+
     private final int self;
+    private final Deque<Contact> unapplied = new ArrayDeque<>(); // the oldest first
     private final Map<Integer, Long> answeredNanos = new HashMap<>(); // by peer, since the election
     private long electedNanos;
+    private long nowNanos;
+    private long pausedAtNanos;
+    private long backlogNanos; // until the messages from that pause count as read
     private QuorumLease lease = QuorumLease.NONE;
 
-    LeaderContact(int self) {
+    LeaderContact(int self, long nowNanos) {
         this.self = self;
+        this.nowNanos = nowNanos;
     }
 
     QuorumLease lease() {
         return lease;
     }
 
-    void heardLeader(long atNanos) {
-        lease = new QuorumLease.Until(atNanos + RaftSettings.LEASE_NANOS);
+    /** A step begins. */
+    void advance(long newNanos) {
+        long elapsedNanos = newNanos - nowNanos;
+        if (elapsedNanos > RaftSettings.ELECTION_NANOS_MAX) {
+            pausedAtNanos = nowNanos;
+            backlogNanos = BACKLOG_NANOS;
+        } else {
+            backlogNanos -= elapsedNanos;
+        }
+        nowNanos = newNanos;
     }
 
-    void elected(long nowNanos) {
+    /** When the message of this step has arrived, at the earliest. */
+    private long arrivalNanos() {
+        return backlogNanos > 0 ? pausedAtNanos : nowNanos;
+    }
+
+    /** The leader has said that entries up to {@code committedIndex} are committed. */
+    void heardLeader(long committedIndex) {
+        long newestIndex = unapplied.isEmpty() ? -1 : unapplied.getLast().committedIndex();
+        if (committedIndex < newestIndex) {
+            return; // a newer message has overtaken it
+        }
+        if (committedIndex == newestIndex) {
+            unapplied.removeLast();
+        }
+        unapplied.addLast(new Contact(committedIndex, arrivalNanos()));
+    }
+
+    /**
+     * Renews the lease by the contacts that the state has caught up with; discards expired ones.
+     */
+    void applied(long index) {
+        while (!unapplied.isEmpty()) {
+            Contact oldest = unapplied.getFirst();
+            if (oldest.committedIndex() <= index) {
+                renew(oldest.atNanos());
+            } else if (nowNanos - oldest.atNanos() < RaftSettings.LEASE_NANOS) {
+                return;
+            }
+            unapplied.removeFirst();
+        }
+    }
+
+    void elected() {
         answeredNanos.clear();
-        electedNanos = nowNanos;
+        electedNanos = arrivalNanos();
     }
 
     /** A peer has replied to this replica as its leader. */
-    void answered(int peer, long nowNanos) {
-        answeredNanos.put(peer, nowNanos);
+    void answered(int peer) {
+        answeredNanos.put(peer, arrivalNanos());
     }
 
     /** Renews the lease of a leader from the time since which a majority has answered. */
-    void leads(Membership members, long nowNanos) {
-        if (members.isVoter(self) && members.voterCount() == 1) {
-            lease = QuorumLease.UNLIMITED;
-            return;
-        }
+    void leads(Membership members) {
         answeredNanos.put(self, nowNanos);
         long sinceElection =
                 members.reachedByMajority(
                         id -> answeredNanos.getOrDefault(id, electedNanos) - electedNanos);
-        heardLeader(electedNanos + sinceElection);
+        renew(electedNanos + sinceElection);
+    }
+
+    private void renew(long atNanos) {
+        long endNanos = atNanos + RaftSettings.LEASE_NANOS;
+        if (!lease.holdsAt(endNanos - 1)) {
+            lease = new QuorumLease.Until(endNanos);
+        }
     }
 }

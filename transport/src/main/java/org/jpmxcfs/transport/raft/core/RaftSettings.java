@@ -34,10 +34,11 @@ public record RaftSettings(
     public static final long ELECTION_NANOS_MAX = 600 * NANOS_PER_MILLI;
 
     /**
-     * Silence of all leaders after which a node has no quorum. An election with a split vote or two
-     * fits in, so that changes wait for it instead of being refused.
+     * Time without a leader after which a node has no quorum. A stall of the network or of a disk
+     * of 5 s fits in, with new connections and an election after it. Proxmox's HA moves the guests
+     * of a node after 120 s at the earliest.
      */
-    public static final long LEASE_NANOS = 2_000 * NANOS_PER_MILLI;
+    public static final long LEASE_NANOS = 10_000 * NANOS_PER_MILLI;
 
     /** Time after which an unanswered message is sent again. */
     public static final long RETRY_NANOS = 500 * NANOS_PER_MILLI;
@@ -48,8 +49,12 @@ public record RaftSettings(
      */
     public static final long NOTICE_NANOS = 2 * NANOS_PER_MILLI;
 
+    /** How many callers of a node can wait for the cluster at once. */
+    public static final int REQUEST_COUNT_MAX = 1024;
+
     /** Batches of 1 MiB in windows of 4. */
     public static RaftSettings defaults() {
-        return new RaftSettings(1 << 20, 1024, 4 << 20, 4 << 20, 64 << 20, 256 << 10, 1024);
+        return new RaftSettings(
+                1 << 20, 1024, 4 << 20, 4 << 20, 64 << 20, 256 << 10, REQUEST_COUNT_MAX);
     }
 }

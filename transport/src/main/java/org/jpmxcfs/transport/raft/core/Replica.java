@@ -29,7 +29,6 @@ public final class Replica {
     private final LeaderContact contact;
 
     private boolean hasStepped;
-    private boolean isElecting; // a new leader can be expected
     private long steppedAtNanos;
     private long suspendedNanos; // in all such pauses, which the replica leaves out
 
@@ -52,12 +51,12 @@ public final class Replica {
         termState =
                 new TermState(
                         identity.self(), recoveryDoubt, random, log, recovery.ballot, nowNanos);
-        follower = new Follower(termState, log, recoveryDoubt);
+        contact = new LeaderContact(identity.self(), nowNanos);
+        follower = new Follower(termState, log, recoveryDoubt, contact);
         snapshotSender = new SnapshotSender(termState, log, settings, source);
         leader = new Leader(termState, log, settings, arbiter, snapshotSender);
         reconfiguration = new Reconfiguration(termState, log, leader);
         submissions = new Submissions(termState, leader, settings);
-        contact = new LeaderContact(identity.self());
     }
 
     /**
@@ -72,12 +71,13 @@ public final class Replica {
         hasStepped = true;
         steppedAtNanos = nowNanos;
         Step step = new Step(nowNanos - suspendedNanos);
+        contact.advance(nowNanos);
+        if (submissions.count() > 0 && !contactLease().holdsAt(nowNanos)) {
+            submissions.abandon(step); // before the input can renew the lease
+        }
         log.trim();
         recoveryDoubt.expire(step);
         handle(input, step);
-        if (step.hasHeardLeader) {
-            contact.heardLeader(nowNanos);
-        }
         if (leader.isActive() && !termState.isLeader()) {
             leader.end();
         }
@@ -89,12 +89,10 @@ public final class Replica {
                 lead(step);
             }
         }
-        isElecting = termState.isPromising(step.nowNanos) && contact.lease().holdsAt(nowNanos);
         reconfiguration.advance(step);
         submissions.expire(nowNanos, step);
-        submissions.send(isElecting, step);
+        submissions.send(step);
         if (leader.isActive()) {
-            contact.leads(log.membership(), nowNanos);
             leader.commit(step);
             leader.replicate(step);
         }
@@ -102,6 +100,10 @@ public final class Replica {
             step.deliver(entry, submissions.takeDelivered(entry, step.nowNanos));
         }
         recoveryDoubt.delivered(log.deliveredIndex());
+        contact.applied(log.deliveredIndex());
+        if (leader.isEstablished()) {
+            contact.leads(log.membership());
+        }
         return step;
     }
 
@@ -132,7 +134,7 @@ public final class Replica {
 
     private void lead(Step step) {
         recoveryDoubt.elected(log.lastIndex() + 1, step);
-        contact.elected(steppedAtNanos);
+        contact.elected();
         leader.begin(step);
     }
 
@@ -152,12 +154,24 @@ public final class Replica {
     }
 
     /**
-     * How long mutations are accepted: while a leader is known or is being elected, and one was
-     * heard within {@link RaftSettings#LEASE_NANOS}. Each step may change it.
+     * How long mutations are accepted: for {@link RaftSettings#LEASE_NANOS} after the last contact
+     * with a leader. Elections do not affect it. Each step may change it.
      */
     public QuorumLease lease() {
-        boolean isLed = termState.leader() != 0 || isElecting;
-        return isLed && recoveryDoubt.isSettled() ? contact.lease() : QuorumLease.NONE;
+        return recoveryDoubt.isSettled() ? contactLease() : QuorumLease.NONE;
+    }
+
+    private QuorumLease contactLease() {
+        Membership members = log.membership();
+        boolean isRemoved =
+                !members.members().isEmpty()
+                        && members.find(termState.self()) == null
+                        && members.changedAt() <= log.committedIndex();
+        if (isRemoved) {
+            return QuorumLease.NONE;
+        }
+        boolean isOnlyVoter = members.isVoter(termState.self()) && members.voterCount() == 1;
+        return isOnlyVoter && leader.isActive() ? QuorumLease.UNLIMITED : contact.lease();
     }
 
     /** Whether mutations were accepted at the time of the last step. */
@@ -209,7 +223,6 @@ public final class Replica {
                 lead(step);
             }
         } else if (message instanceof Message.VoteReply reply) {
-            termState.answered(from, reply);
             if (termState.voteReceived(from, reply, step)) {
                 lead(step);
             } else if (!reply.granted()) {
@@ -218,7 +231,7 @@ public final class Replica {
         } else {
             termState.enterIfNewer(message.term(), step);
             if (isLeaderOf(message.term())) {
-                contact.answered(from, steppedAtNanos);
+                contact.answered(from);
                 leader.replied(from, message, step);
             }
         }

@@ -27,7 +27,6 @@ public final class Step {
     SnapshotMetadata installed; // null for none
     SnapshotMetadata droppedUpTo; // null if no entry is dropped
     boolean recordsTrust;
-    boolean hasHeardLeader; // the input was a message of the leader of the newest known term
 
     record Outgoing(int to, Message message) {}
 

@@ -11,7 +11,7 @@ import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /**
- * Requests of this node in flight, until this node has delivered them or their deadline has passed.
+ * Requests of this node in flight, until they are delivered, time out, or the quorum ends.
  *
  * <p>A connection loses nothing while it lives, however slow it is. So requests are sent again only
  * to a new leader, over a new connection, or when one that was sent after them was delivered
@@ -35,6 +35,7 @@ final class Submissions {
         private final ClientRequest request;
         private final long deadlineNanos;
         private long sentAs; // place among all that were sent; 0 if it is to be sent
+        private long repeatedAs; // place of its last repetition; 0 for none
         private long sentNanos;
         private boolean isUnsent = true; // no leader can have it
 
@@ -97,7 +98,11 @@ final class Submissions {
         if (found == null) {
             return 0;
         }
-        deliveredAs = Math.max(deliveredAs, found.sentAs);
+        // If the repetition was answered at once, the line is not slow: it has lost the others,
+        // too.
+        boolean isPrompt = nowNanos - found.sentNanos < RaftSettings.HEARTBEAT_NANOS;
+        deliveredAs =
+                Math.max(deliveredAs, Math.max(found.sentAs, isPrompt ? found.repeatedAs : 0));
         repeatCount = 0;
         deliveredNanos = nowNanos;
         return entry.requestId();
@@ -119,17 +124,15 @@ final class Submissions {
         refuseAll(request -> nowNanos - request.deadlineNanos >= 0, Refusal.TIMED_OUT, step);
     }
 
-    /**
-     * Sends the leader the requests that it does not have.
-     *
-     * @param isElecting whether a leader can be expected, if there is none
-     */
-    void send(boolean isElecting, Step step) {
+    /** Refuses all requests, because the quorum has ended. */
+    void abandon(Step step) {
+        refuseAll(request -> request.isUnsent, Refusal.NO_QUORUM, step);
+        refuseAll(request -> true, Refusal.TIMED_OUT, step);
+    }
+
+    /** Sends the leader the requests that it does not have. Without a leader they wait. */
+    void send(Step step) {
         if (termState.leader() == 0) {
-            if (!isElecting) {
-                // The election has failed: nothing was done for requests that no leader has seen.
-                refuseAll(request -> request.isUnsent, Refusal.NO_QUORUM, step);
-            }
             return;
         }
         if (termState.isLeader() && (leader.isTransferring() || !leader.hasRoom())) {
@@ -194,6 +197,7 @@ final class Submissions {
             long silentNanos = Math.min(nowNanos - oldest.sentNanos, nowNanos - deliveredNanos);
             if (silentNanos >= RaftSettings.RETRY_NANOS << repeatCount) {
                 oldest.sentNanos = nowNanos;
+                oldest.repeatedAs = ++sentCount;
                 repeatCount = Math.min(repeatCount + 1, REPEAT_COUNT_MAX);
                 due.add(oldest.request);
             }

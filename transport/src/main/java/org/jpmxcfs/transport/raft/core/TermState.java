@@ -1,9 +1,7 @@
 package org.jpmxcfs.transport.raft.core;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.model.Member;
@@ -28,9 +26,6 @@ public final class TermState {
 
     // Of the election under way.
     private final Map<Integer, Boolean> votes = new HashMap<>(); // node id to whether doubtful
-    private final Set<Integer> present = new HashSet<>(); // have answered, and are not doubtful
-    private boolean hadLeader;
-    private long promisingUntilNanos;
 
     TermState(
             int self,
@@ -44,7 +39,6 @@ public final class TermState {
         this.random = random;
         this.log = log;
         this.ballot = ballot;
-        this.promisingUntilNanos = nowNanos;
         resetElectionTimer(nowNanos);
         Membership members = log.membership();
         boolean isOnlyVoter = members.isVoter(self) && members.voterCount() == 1;
@@ -161,7 +155,6 @@ public final class TermState {
         role = Role.FOLLOWER;
         leader = newLeader;
         leaderHeardNanos = step.nowNanos;
-        step.hasHeardLeader = true;
         resetElectionTimer(step.nowNanos);
         leaderTimeoutNanos = electionAtNanos;
     }
@@ -210,7 +203,6 @@ public final class TermState {
 
     private boolean requestVotes(long term, boolean preVote, boolean ordered, Step step) {
         votes.clear();
-        present.clear();
         votes.put(self, recoveryDoubt.isDoubtful());
         Message request =
                 new Message.VoteRequest(term, log.lastIndex(), log.lastTerm(), preVote, ordered);
@@ -238,7 +230,6 @@ public final class TermState {
         boolean isIgnored = hearsLeader(step.nowNanos) && !request.ordered();
         if (!isIgnored && !request.preVote()) {
             enterIfNewer(request.term(), step);
-            awaitAnswers(electionAtNanos); // a majority was for it before
         }
         boolean granted = !isIgnored && mayVoteFor(from, request);
         boolean isFollower = role == Role.FOLLOWER;
@@ -275,35 +266,6 @@ public final class TermState {
         }
         votes.put(from, reply.doubtful());
         return concludeRound(step);
-    }
-
-    /** Records that a member takes part in this node's election, with or without its vote. */
-    void answered(int from, Message.VoteReply reply) {
-        if (reply.doubtful() || recoveryDoubt.isDoubtful()) {
-            return;
-        }
-        present.add(from);
-        if (Membership.isMajority(
-                log.membership().members(), id -> id == self || present.contains(id))) {
-            awaitAnswers(electionAtNanos);
-        }
-    }
-
-    /**
-     * Whether there is no leader, but one can be expected: the last one was lost just now, or a
-     * majority takes part in the election. Otherwise there is no quorum.
-     */
-    boolean isPromising(long nowNanos) {
-        boolean hasLeader = leader != 0;
-        if (hadLeader && !hasLeader && promisingUntilNanos - nowNanos <= 0) {
-            awaitAnswers(nowNanos);
-        }
-        hadLeader = hasLeader;
-        return !hasLeader && nowNanos - promisingUntilNanos < 0;
-    }
-
-    private void awaitAnswers(long electionNanos) {
-        promisingUntilNanos = electionNanos + RaftSettings.ELECTION_NANOS_MIN;
     }
 
     private boolean mayVoteFor(int from, Message.VoteRequest request) {

@@ -12,8 +12,8 @@ import org.jpmxcfs.transport.Durability;
  * @param submitNanos longest time that a caller waits for its outcome
  */
 public record ClusterConfig(int self, Path directory, Durability durability, long submitNanos) {
-    /** Callers wait for 4 s at most. */
+    /** Callers wait for 30 s at most; the end of the quorum ends their wait before. */
     public static ClusterConfig of(int self, Path directory, Durability durability) {
-        return new ClusterConfig(self, directory, durability, TimeUnit.SECONDS.toNanos(4));
+        return new ClusterConfig(self, directory, durability, TimeUnit.SECONDS.toNanos(30));
     }
 }

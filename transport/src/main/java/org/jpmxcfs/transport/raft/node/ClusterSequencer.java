@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.raft.core.Input;
+import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /**
@@ -28,8 +30,10 @@ import org.jpmxcfs.transport.raft.wire.Message;
  * <ul>
  *   <li>An acknowledged mutation is in the journals of a majority, and this node has applied it.
  *       With {@code ALWAYS} these journals are synced up to it.
- *   <li>{@code NO_QUORUM}: no leader is known or was heard in the last 2 s, and nothing was done.
+ *   <li>{@code NO_QUORUM}: this node has had no contact with a leader for 10 s, and nothing was
+ *       done. Until then a mutation waits.
  *   <li>{@code TIMED_OUT}: the outcome is unknown; the mutation may still be applied.
+ *   <li>{@code BUSY}: too many mutations wait, and nothing was done.
  *   <li>{@code NO_SPACE}, {@code IO_ERROR}: this node cannot store its journal, and takes no part.
  *       After the first it recovers by itself.
  * </ul>
@@ -39,6 +43,10 @@ import org.jpmxcfs.transport.raft.wire.Message;
  */
 public final class ClusterSequencer implements Sequencer, LinkListener {
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Longest wait of a caller once the node stops. A mount waits 5 s for its last answers. */
+    private static final long STOPPING_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     private static final long TRANSFER_SECONDS_MAX = 2;
     private static final long STOP_SECONDS_MAX = 5;
     private static final String STALLED =
@@ -49,10 +57,12 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     private final NodeEnvironment environment;
     private final QuorumWatch quorum;
     private final ReplicaLoop loop;
+    private final Semaphore callers = new Semaphore(RaftSettings.REQUEST_COUNT_MAX);
 
     private volatile Runnable quorumListener = () -> {};
     private volatile ChangeWatch watch = ChangeWatch.NONE;
     private volatile String suspension = ""; // why no mutation is taken from this node
+    private volatile boolean isStopping;
     private volatile boolean closed;
 
     /**
@@ -109,6 +119,11 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         loop.restart();
     }
 
+    @Override
+    public void prepareStop() {
+        isStopping = true;
+    }
+
     /** Takes no more mutations, answers all callers, and stops within some seconds. */
     @Override
     public void close() {
@@ -160,8 +175,25 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     }
 
     Outcome submit(PendingCalls.Call call) {
-        loop.submit(call);
-        return call.await(environment.nanoClock(), GRACE_NANOS);
+        if (!callers.tryAcquire()) {
+            return Outcome.refused(Refusal.BUSY);
+        }
+        try {
+            return loop.submit(call, () -> reasonToGiveUp(call));
+        } finally {
+            callers.release();
+        }
+    }
+
+    private Optional<Refusal> reasonToGiveUp(PendingCalls.Call call) {
+        if (quorum.isStalled()) {
+            return Optional.of(Refusal.NO_QUORUM);
+        }
+        long overdueNanos = environment.nanoClock().getAsLong() - call.deadlineNanos();
+        long waitedNanos = overdueNanos + config.submitNanos();
+        return overdueNanos >= GRACE_NANOS || (isStopping && waitedNanos >= STOPPING_NANOS)
+                ? Optional.of(Refusal.TIMED_OUT)
+                : Optional.empty();
     }
 
     /**
@@ -226,6 +258,16 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         return quorum.isStalled() ? last.withTrouble(STALLED, last.appliedIndex()) : last;
     }
 
+    /** How often this node has lost its quorum in the last 24 hours, since its start. */
+    public int quorumLossesLastDay() {
+        return quorum.lossesLastDay();
+    }
+
+    /** How many new leaders this node has seen in the last 24 hours, after its first one. */
+    public int electionsLastDay() {
+        return loop.electionsLastDay();
+    }
+
     /**
      * Sets the members that the applied configuration asks for; a joining node gets them before it
      * knows any.
@@ -239,7 +281,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * them. Those that another member needs stay.
      */
     public void allowDropUpTo(long index) {
-        loop.execute(() -> loop.step(new Input.DropAllowed(index)));
+        loop.execute(() -> loop.allowDropUpTo(index));
     }
 
     /**

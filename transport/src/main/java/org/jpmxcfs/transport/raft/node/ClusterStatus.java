@@ -10,7 +10,7 @@ import org.jpmxcfs.transport.raft.core.Role;
  * The state of the cluster as this node knows it at one moment. Indexes may be some milliseconds
  * old; the rest is as new as the last input of the loop.
  *
- * @param quorate whether mutations are accepted: a leader with a majority is known
+ * @param quorate whether mutations are accepted: a leader was heard within the lease
  * @param leader node id of the leader; 0 if none is known
  * @param lastIndex newest entry of this node's journal
  * @param committedIndex newest entry that is known to be committed

@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
@@ -19,8 +21,9 @@ import org.jpmxcfs.transport.raft.core.Submission;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 
 /**
- * Threads of this node that wait for the outcome of a mutation. Any thread may {@link #add} a call;
- * the rest belongs to the loop thread. There are never more calls than threads.
+ * Threads of this node that wait for the outcome of a mutation. Any thread may {@link #add} a call
+ * and {@link #await} it; the rest belongs to the loop thread. There are never more calls than
+ * threads.
  */
 final class PendingCalls {
     /** One mutation, and the thread that waits for its outcome. */
@@ -56,30 +59,13 @@ final class PendingCalls {
             LockSupport.unpark(thread);
         }
 
-        /**
-         * Waits for the answer.
-         *
-         * @param graceNanos how long after its deadline: the loop is to answer, but may be stuck
-         */
-        Outcome await(LongSupplier nanoClock, long graceNanos) {
-            boolean interrupted = false;
-            Outcome found = outcome;
-            while (found == null) {
-                long left = deadlineNanos + graceNanos - nanoClock.getAsLong();
-                if (left <= 0) {
-                    found = Outcome.refused(Refusal.TIMED_OUT);
-                    break;
-                }
-                LockSupport.parkNanos(this, left);
-                interrupted |= Thread.interrupted();
-                found = outcome;
-            }
-            if (interrupted) {
-                thread.interrupt();
-            }
-            return found;
+        long deadlineNanos() {
+            return deadlineNanos;
         }
     }
+
+    /** How often a caller checks whether to give up. */
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Queue<Call> added = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isTakeDue = new AtomicBoolean();
@@ -94,6 +80,31 @@ final class PendingCalls {
     boolean add(Call call) {
         added.add(call);
         return !isTakeDue.get() && isTakeDue.compareAndSet(false, true);
+    }
+
+    /**
+     * Waits for the answer to a call of this thread. The loop is to give it, but may be blocked.
+     *
+     * @param reasonToGiveUp is asked now and then. It is the refusal of a call that the loop has
+     *     not taken; one that it has taken times out
+     */
+    Outcome await(Call call, Supplier<Optional<Refusal>> reasonToGiveUp) {
+        boolean isInterrupted = false;
+        while (call.outcome == null) {
+            LockSupport.parkNanos(call, CHECK_NANOS);
+            isInterrupted |= Thread.interrupted();
+            if (call.outcome == null) {
+                reasonToGiveUp.get().ifPresent(why -> giveUp(call, why));
+            }
+        }
+        if (isInterrupted) {
+            call.thread.interrupt();
+        }
+        return call.outcome;
+    }
+
+    private void giveUp(Call call, Refusal why) {
+        call.outcome = Outcome.refused(added.remove(call) ? why : Refusal.TIMED_OUT);
     }
 
     /** Takes the new calls, and numbers them. */

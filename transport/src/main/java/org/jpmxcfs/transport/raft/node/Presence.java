@@ -1,7 +1,11 @@
 package org.jpmxcfs.transport.raft.node;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.transport.raft.core.RaftSettings;
 
 /**
  * Which other members are online: this node has a link to them, and they say that they take
@@ -11,15 +15,33 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>The loop thread reports events; any thread may ask.
  */
 public final class Presence {
+    /** The lease, less the 2 s of silence after which a link is given up. */
+    private static final long UNLINKED_NANOS_MAX =
+            RaftSettings.LEASE_NANOS - TimeUnit.SECONDS.toNanos(2);
+
+    private final LongSupplier nanoClock;
     private final Set<Integer> linked = ConcurrentHashMap.newKeySet();
     private final Set<Integer> quorate = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, Long> contactNanos = new ConcurrentHashMap<>(); // the last one
+
+    public Presence() {
+        this(System::nanoTime);
+    }
+
+    public Presence(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
 
     public void linkChanged(int member, boolean isUp) {
+        if (linked.contains(member)) {
+            contactNanos.put(member, nanoClock.getAsLong());
+        }
         set(linked, member, isUp);
     }
 
     /** A member has announced whether it takes changes. */
     public void announced(int member, boolean isQuorate) {
+        contactNanos.put(member, nanoClock.getAsLong());
         set(quorate, member, isQuorate);
     }
 
@@ -34,6 +56,16 @@ public final class Presence {
 
     public boolean isOnline(int member) {
         return linked.contains(member) && quorate.contains(member);
+    }
+
+    /**
+     * Whether a member is online, or only silent for less than the lease. This is what Proxmox is
+     * told, which must not notice a short stall.
+     */
+    public boolean isPresumedOnline(int member) {
+        return quorate.contains(member)
+                && (linked.contains(member)
+                        || nanoClock.getAsLong() - contactNanos.get(member) < UNLINKED_NANOS_MAX);
     }
 
     private static void set(Set<Integer> members, int member, boolean isIncluded) {

@@ -21,6 +21,7 @@ final class QuorumWatch implements AutoCloseable {
     private final Runnable changed;
     private final ScheduledExecutorService timer =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("cluster-quorum"));
+    private final LastDayCounter losses;
     private volatile boolean isQuorate;
 
     // Guarded by this.
@@ -36,10 +37,15 @@ final class QuorumWatch implements AutoCloseable {
     QuorumWatch(LongSupplier nanoClock, Runnable changed) {
         this.nanoClock = nanoClock;
         this.changed = changed;
+        this.losses = new LastDayCounter(nanoClock);
     }
 
     boolean isQuorate() {
         return isQuorate;
+    }
+
+    int lossesLastDay() {
+        return losses.count();
     }
 
     /** Whether the lease has run out because the loop thread takes no steps. */
@@ -79,6 +85,9 @@ final class QuorumWatch implements AutoCloseable {
         isQuorate = lease.holdsAt(nowNanos);
         if (isQuorate && !isCheckScheduled && lease instanceof QuorumLease.Until limited) {
             scheduleCheck(limited.endNanos() - nowNanos);
+        }
+        if (was && !isQuorate) {
+            losses.add();
         }
         return isQuorate != was;
     }

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
@@ -57,6 +59,7 @@ final class ReplicaLoop {
     private final ScheduledExecutorService loop;
     private final NodeEnvironment environment;
     private final QuorumWatch quorum;
+    private final LastDayCounter elections;
     private final PendingCalls calls = new PendingCalls();
     private final Effects effects = new Effects();
     private final Alarm alarm; // rings when the replica or the status is due
@@ -78,8 +81,10 @@ final class ReplicaLoop {
     private List<Member> linked; // at the last call of links.connect(); null before
     private boolean isFinishScheduled; // is in the loop's queue
     private long publishedAtNanos;
+    private long ledTerm; // the newest in which this process has known a leader; 0 before
     private CompletableFuture<Void> leadershipTransferred; // completes when this node does not lead
     private boolean stopped;
+    private long droppableIndex; // kept for the next replica, which may need that space
 
     ReplicaLoop(
             ClusterConfig config,
@@ -98,6 +103,7 @@ final class ReplicaLoop {
         this.loop = loop;
         this.environment = environment;
         this.quorum = quorum;
+        this.elections = new LastDayCounter(environment.nanoClock());
         this.storage = newStorage();
         this.status = ClusterStatus.before(config.self());
         this.alarm = new Alarm(loop, () -> guard(this::tick));
@@ -144,11 +150,12 @@ final class ReplicaLoop {
         }
     }
 
-    /** Passes a call to the loop, which answers it. */
-    void submit(PendingCalls.Call call) {
+    /** Passes a call to the loop, and waits for its answer; see {@link PendingCalls#await}. */
+    Outcome submit(PendingCalls.Call call, Supplier<Optional<Refusal>> reasonToGiveUp) {
         if (calls.add(call) && !execute(() -> guard(this::takeCalls))) {
             calls.refuseNew(Refusal.IO_ERROR); // also those that rely on this task
         }
+        return calls.await(call, reasonToGiveUp);
     }
 
     /** Which of these requests of the last process were carried out, once that is certain. */
@@ -172,6 +179,10 @@ final class ReplicaLoop {
     /** The status that the loop has published last. */
     ClusterStatus status() {
         return status;
+    }
+
+    int electionsLastDay() {
+        return elections.count();
     }
 
     long appliedIndex() {
@@ -208,6 +219,11 @@ final class ReplicaLoop {
         } else {
             calls.refuseNew(refusal == null ? Refusal.NO_QUORUM : refusal);
         }
+    }
+
+    void allowDropUpTo(long index) {
+        droppableIndex = replica == null ? index : 0;
+        step(new Input.DropAllowed(index));
     }
 
     void want(List<Member> members) {
@@ -422,11 +438,22 @@ final class ReplicaLoop {
         if (replica != null) {
             status = ClusterStatus.of(config.self(), replica, appliedIndex);
             if (isChanged) {
+                countElection();
                 linkMembers();
                 notifyListener();
             }
         }
         return Long.MAX_VALUE;
+    }
+
+    /** The first leader that a process finds was not necessarily elected in its time. */
+    private void countElection() {
+        if (status.leader() != 0 && status.term() != ledTerm) {
+            if (ledTerm != 0) {
+                elections.add();
+            }
+            ledTerm = status.term();
+        }
     }
 
     private void saveCommitted() {
@@ -536,6 +563,7 @@ final class ReplicaLoop {
         replica = newReplica;
         refusal = null;
         want(wanted);
+        allowDropUpTo(droppableIndex);
         scheduleFinishBatch();
     }
 

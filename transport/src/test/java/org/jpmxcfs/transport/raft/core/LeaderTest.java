@@ -120,11 +120,11 @@ class LeaderTest {
     }
 
     @Test
-    void shouldHaveQuorumForTwoSecondsAfterAMajorityHasAnswered() {
+    void shouldHaveQuorumForTenSecondsAfterAMajorityHasAnswered() {
         node = new DrivenReplica(members(5), 1, 1, 2).elected();
         node.pass(100);
         node.acknowledgedBy(2);
-        long end = node.now + TimeUnit.SECONDS.toNanos(2);
+        long end = node.now + TimeUnit.SECONDS.toNanos(10);
 
         node.pass(100);
         node.acknowledgedBy(3).pass(100);
@@ -148,7 +148,9 @@ class LeaderTest {
         // given
         int backlogBytesMax = Weight.of(node.journal.get(4L));
         RaftSettings small = new RaftSettings(1000, 10, 1000, 1000, backlogBytesMax, 10, 10);
-        node = new DrivenReplica(small, Doubt.NONE, members(3), 1, 1, 2).elected();
+        node = new DrivenReplica(small, Doubt.NONE, members(3), 1, 1, 2);
+        node.receive(2, new Message.Heartbeat(2, 0, 3, 0)); // so that requests may wait
+        node.elected();
 
         // when
         node.receive(2, forward(3));

@@ -15,8 +15,6 @@ import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a follower of node 2 does with the requests of its callers. */
 class SubmissionsTest {
@@ -80,6 +78,19 @@ class SubmissionsTest {
     }
 
     @Test
+    void shouldSendAllAgainWhenTheRepetitionOfTheOldestIsAnsweredAtOnce() {
+        node.submit(1, 2, 3);
+        node.pass(RaftSettings.RETRY_NANOS / 2);
+        node.receive(2, heartbeat(1));
+        node.pass(RaftSettings.RETRY_NANOS / 2);
+        assertEquals(List.of(1L), forwarded(2));
+
+        deliver(1, 1);
+
+        assertEquals(List.of(2L, 3L), forwarded(2));
+    }
+
+    @Test
     void shouldSendNoRequestBeyondWhatTheStateMachineRemembers() {
         long window = Submissions.WINDOW;
 
@@ -106,41 +117,25 @@ class SubmissionsTest {
         node.submit(1);
         node.pass(TIMEOUT_NANOS);
         node.submit(2);
-        node.pass(RaftSettings.ELECTION_NANOS_MIN - 1);
+        node.pass(RaftSettings.LEASE_NANOS - 1 - node.now);
         assertEquals(Map.of(), node.refusals);
 
-        // when nobody answers
+        // when the quorum ends
         node.pass(1);
 
         // then
-        assertEquals(Map.of(2L, Refusal.NO_QUORUM), node.refusals);
-        node.pass(TimeUnit.MINUTES.toNanos(1) - node.now);
-        assertEquals(Refusal.TIMED_OUT, node.refusals.get(1L));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldLetARequestWaitWhileAMajorityWithoutDoubtTakesPartInTheElection(boolean isDoubtful) {
-        node.pass(TIMEOUT_NANOS);
-        node.submit(1);
-
-        node.receive(3, new Message.VoteReply(1, true, false, isDoubtful));
-        node.pass(TIMEOUT_NANOS + RaftSettings.ELECTION_NANOS_MIN - 1);
-
-        assertEquals(isDoubtful, node.refusals.containsKey(1L));
+        assertEquals(Map.of(1L, Refusal.TIMED_OUT, 2L, Refusal.NO_QUORUM), node.refusals);
     }
 
     @Test
-    void shouldNotLetARequestWaitForAnElectionOfAMinority() {
-        DrivenReplica ofFive = new DrivenReplica(members(5));
-        ofFive.receive(2, heartbeat(1));
-        ofFive.pass(TIMEOUT_NANOS);
-        ofFive.submit(1);
+    void shouldSendAWaitingRequestToALeaderThatComesBeforeTheQuorumEnds() {
+        node.pass(TIMEOUT_NANOS);
+        node.submit(1);
+        node.pass(RaftSettings.LEASE_NANOS - 1 - node.now);
 
-        ofFive.receive(3, new Message.VoteReply(2, true, true, false));
-        ofFive.pass(RaftSettings.ELECTION_NANOS_MIN);
+        node.receive(3, heartbeat(2));
 
-        assertEquals(Map.of(1L, Refusal.NO_QUORUM), ofFive.refusals);
+        assertEquals(List.of(1L), forwarded(3));
     }
 
     /** The leader sends the entry of a request, and says that it is committed. */

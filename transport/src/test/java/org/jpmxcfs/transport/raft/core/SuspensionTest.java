@@ -32,11 +32,14 @@ class SuspensionTest {
         assertTrue(replica.isQuorate());
 
         // when it comes late to its next turn
-        now += 10 * RaftSettings.ELECTION_NANOS_MAX;
+        now += RaftSettings.LEASE_NANOS;
 
-        // then it asks nobody for votes, and takes changes as soon as it has read the leader's word
+        // then it asks nobody for votes, and takes changes only after a message that is new
         assertEquals(List.of(), step(new Input.Tick()).send);
         assertFalse(replica.isQuorate());
+        step(HEARTBEAT);
+        assertFalse(replica.isQuorate());
+        now += RaftSettings.ELECTION_NANOS_MIN;
         step(HEARTBEAT);
         assertTrue(replica.isQuorate());
     }
@@ -54,7 +57,6 @@ class SuspensionTest {
         }
 
         // then
-        assertFalse(replica.isQuorate());
         assertEquals(Role.PRE_CANDIDATE, replica.termState().role());
     }
 

@@ -13,13 +13,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +162,7 @@ class ClusterFaultsTest {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             // given
             TestNode hanging = cluster.follower();
+            hanging.restartWithPatientCallers();
             ClusterSequencer sequencer = hanging.sequencer();
             List<Boolean> quorums = new CopyOnWriteArrayList<>();
             sequencer.onQuorumChange(() -> quorums.add(sequencer.isQuorate()));
@@ -165,7 +171,7 @@ class ClusterFaultsTest {
             // when
             CompletableFuture<Void> answering = hanging.journal().hang();
             try {
-                assertTrue(cluster.leader().submit("missed").isDone());
+                assertEquals(Refusal.TIMED_OUT, hanging.submit("sent").refusal());
 
                 // then
                 await("cached modes are told", () -> quorums.contains(false));
@@ -176,8 +182,42 @@ class ClusterFaultsTest {
                 answering.complete(null);
             }
             await("quorum", sequencer::isQuorate);
-            cluster.awaitAgreement(List.of("missed"));
+            cluster.awaitAgreement(List.of("sent"));
             assertEquals("", hanging.status().trouble());
+        }
+    }
+
+    /**
+     * The mount has threads for these callers and for readers, and waits 5 s for its last answers.
+     */
+    @Test
+    void shouldLimitTheCallersThatWaitAndEndTheirWaitBeforeAStop() throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (TestCluster cluster = TestCluster.started(directory, 1)) {
+            // given the only voter, which keeps its quorum while its disk hangs
+            TestNode node = cluster.leader();
+            node.restartWithPatientCallers();
+            cluster.network().stopWaitingFor(node.id());
+            CompletableFuture<Void> answering = node.journal().hang();
+            CompletionService<Refusal> callers = new ExecutorCompletionService<>(threads);
+
+            try {
+                // when
+                for (int i = 0; i <= RaftSettings.REQUEST_COUNT_MAX; i++) {
+                    var unused = callers.submit(() -> node.submit("a").refusal());
+                }
+
+                // then
+                assertEquals(Refusal.BUSY, callers.take().get());
+                node.sequencer().prepareStop();
+                for (int i = 0; i < RaftSettings.REQUEST_COUNT_MAX; i++) {
+                    assertEquals(Refusal.TIMED_OUT, callers.take().get());
+                }
+            } finally {
+                answering.complete(null);
+            }
+        } finally {
+            threads.shutdown();
         }
     }
 

@@ -77,6 +77,7 @@ class ClusterSequencerTest {
             assertEquals(Refusal.NO_QUORUM, outcome.refusal());
             long took = cluster.network().clock().nanos() - began;
             assertTrue(took < TimeUnit.SECONDS.toNanos(1), took + " ns");
+            assertEquals(1, lonely.sequencer().quorumLossesLastDay());
         }
     }
 
@@ -164,6 +165,9 @@ class ClusterSequencerTest {
             long term = leader.status().term();
             assertTrue(leader.submit("a").isDone());
 
+            ClusterSequencer other = cluster.follower().sequencer();
+            await("it knows the leader", () -> other.status().leader() != 0);
+
             long began = System.nanoTime();
             await("handed over", leader.sequencer()::transferLeadership);
             long millis = (System.nanoTime() - began) / 1_000_000;
@@ -172,6 +176,8 @@ class ClusterSequencerTest {
             System.out.println("leadership handed over in " + millis + " ms");
             cluster.awaitQuorum();
             assertEquals(term + 1, cluster.leader().status().term());
+            await("the election is counted", () -> other.electionsLastDay() == 1);
+            assertEquals(0, other.quorumLossesLastDay());
             assertEquals(
                     Refusal.IO_ERROR, leader.sequencer().submit(TestCluster.create("b")).refusal());
         }

@@ -14,7 +14,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -52,7 +51,6 @@ class OverloadTest {
     private final List<LoopThread> loops = new CopyOnWriteArrayList<>(); // the clock reads it
     private final List<NettyLinks> links = new ArrayList<>();
     private final List<ClusterSequencer> nodes = new ArrayList<>();
-    private final ConcurrentLinkedQueue<String> changes = new ConcurrentLinkedQueue<>();
     private final PacedClock clock =
             new PacedClock(() -> loops.stream().map(LoopThread::executor).toList(), SLOWDOWN);
     @TempDir private Path directory;
@@ -91,10 +89,6 @@ class OverloadTest {
         // given
         long term = nodes.get(0).status().term();
         int leader = nodes.get(0).status().leader();
-        for (ClusterSequencer node : nodes) {
-            NettyLinks own = links.get(nodes.indexOf(node));
-            node.onQuorumChange(() -> changes.add(node.status() + " with " + own.status()));
-        }
 
         // when
         int done = 0;
@@ -114,8 +108,8 @@ class OverloadTest {
 
         // then
         assertTrue(done > 0, "nothing was written");
-        assertEquals(List.of(), List.copyOf(changes), "quorum was lost");
         for (ClusterSequencer node : nodes) {
+            assertEquals(0, node.quorumLossesLastDay(), node.status()::toString);
             assertEquals(term, node.status().term());
             assertEquals(leader, node.status().leader());
         }

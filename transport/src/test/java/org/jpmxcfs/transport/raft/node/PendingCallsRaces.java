@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.Race;
@@ -22,7 +23,7 @@ final class PendingCallsRaces {
     private final PendingCalls calls = new PendingCalls();
     private final Semaphore scheduledTakes = new Semaphore(0);
 
-    @Race(schedules = 80)
+    @Race(schedules = 80, millisMax = 400) // before a caller checks by itself
     void shouldTakeAndAnswerEachCall() throws InterruptedException {
         Racers.together(this::loop, this::callInTurn);
     }
@@ -45,8 +46,8 @@ final class PendingCallsRaces {
         for (int i = 0; i < CALLS; i += 2) {
             PendingCalls.Call first = add();
             PendingCalls.Call second = add();
-            assertEquals(Outcome.written(i), first.await(System::nanoTime, 0));
-            assertEquals(Outcome.written(i + 1), second.await(System::nanoTime, 0));
+            assertEquals(Outcome.written(i), calls.await(first, Optional::empty));
+            assertEquals(Outcome.written(i + 1), calls.await(second, Optional::empty));
         }
     }
 

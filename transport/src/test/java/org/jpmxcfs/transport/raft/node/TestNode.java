@@ -55,6 +55,14 @@ final class TestNode {
         submitNanos = nanos;
     }
 
+    /** Starts again with callers whose deadline no test reaches, and waits for quorum. */
+    void restartWithPatientCallers() throws IOException {
+        kill();
+        submitNanos = TimeUnit.HOURS.toNanos(1);
+        start();
+        TestCluster.await("quorum", sequencer::isQuorate);
+    }
+
     int id() {
         return member.id();
     }

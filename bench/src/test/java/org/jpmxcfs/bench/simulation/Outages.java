@@ -1,0 +1,75 @@
+package org.jpmxcfs.bench.simulation;
+
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.jpmxcfs.transport.seeds.Violation;
+
+/** Stalls of networks and disks while all members submit changes; {@link Claims} judges them. */
+final class Outages {
+    private static final long MILLIS = 1_000_000;
+    private static final long SECONDS = 1000 * MILLIS;
+    private static final int ROUNDS = 6;
+    private static final long SUBMIT_NANOS = 100 * MILLIS;
+
+    private final RandomGenerator random;
+    private final Simulation run;
+    private final List<SimulatedNode> members;
+
+    private Outages(long seed) {
+        random = new SplittableRandom(seed);
+        Plan plan = Plan.calm(2 + random.nextInt(4)).withSyncsAlways(random.nextBoolean());
+        run = Simulation.settled(seed, random.nextInt(4) == 0 ? plan.withObservers() : plan);
+        members = run.wanted().stream().map(member -> run.node(member.id())).toList();
+    }
+
+    /** Stalls of up to 5 s refuse nothing, and change neither quorum nor who is online. */
+    static void playShort(long seed) {
+        Outages outages = new Outages(seed);
+        outages.run.runFor(SECONDS);
+        outages.run.expectSteady();
+        for (int round = 0; round < ROUNDS; round++) {
+            outages.stall(Math.min(5 * SECONDS, outages.random.nextLong(7 * SECONDS)));
+        }
+        outages.run.settle();
+        long refused = outages.run.clients().refusedCount();
+        Violation.unless(refused == 0, "%d changes are refused in short stalls", refused);
+    }
+
+    /** Stalls around and beyond the end of the quorum. */
+    static void playLong(long seed) {
+        Outages outages = new Outages(seed);
+        outages.stall(outages.random.nextLong(8 * SECONDS, 25 * SECONDS));
+        outages.run.settle();
+    }
+
+    /** A follower hears each heartbeat, and gets the entries too slowly to keep up. */
+    static void playLagging(long seed) {
+        Outages outages = new Outages(seed);
+        SimulatedNode leader = outages.run.leader();
+        outages.run.network().slowLine(leader.id() % outages.run.plan().nodeCount() + 1, 2000);
+        outages.work(15 * SECONDS);
+        outages.run.settle();
+    }
+
+    private void stall(long nanos) {
+        List<SimulatedNode> affected =
+                members.stream().filter(node -> random.nextInt(3) != 0).toList();
+        switch (random.nextInt(4)) {
+            case 0 -> run.connectOnly();
+            case 1 -> run.connectOnly(affected.toArray(SimulatedNode[]::new));
+            case 2 -> affected.forEach(node -> node.pause(nanos)); // as by a frozen disk
+            default -> affected.forEach(node -> node.slowSync((int) (2 * nanos / MILLIS)));
+        }
+        work(nanos);
+        run.calm();
+        work(random.nextLong(2 * SECONDS, 4 * SECONDS) + nanos);
+    }
+
+    private void work(long nanos) {
+        for (long left = nanos; left > 0; left -= SUBMIT_NANOS) {
+            run.clients().submit(members.get(random.nextInt(members.size())));
+            run.runFor(Math.min(left, SUBMIT_NANOS));
+        }
+    }
+}
