@@ -106,12 +106,84 @@
       </dependency>
       <dependency>
         <groupId>org.jpmxcfs</groupId>
-        <artifactId>jpmxcfs-fuse</artifactId>
+        <artifactId>jpmxcfs-base</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jpmxcfs</groupId>
-        <artifactId>jpmxcfs-fuse</artifactId>
+        <artifactId>jpmxcfs-base</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-mount</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-mount</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-proxmox</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-proxmox</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-cluster</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-daemon</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-history</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-history</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-app</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.jpmxcfs</groupId>
+        <artifactId>jpmxcfs-system-tests</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>org.jpmxcfs</groupId>
-      <artifactId>jpmxcfs-fuse</artifactId>
+      <artifactId>jpmxcfs-app</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jpmxcfs</groupId>
@@ -63,10 +63,52 @@
       <artifactId>fray-runtime</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the torture: daemons and their clients. -->
+    <!-- Daemons, clusters and their clients; the scenarios of races, and the targets of the fuzzer. -->
     <dependency>
       <groupId>org.jpmxcfs</groupId>
-      <artifactId>jpmxcfs-fuse</artifactId>
+      <artifactId>jpmxcfs-base</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jpmxcfs</groupId>
+      <artifactId>jpmxcfs-mount</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jpmxcfs</groupId>
+      <artifactId>jpmxcfs-proxmox</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jpmxcfs</groupId>
+      <artifactId>jpmxcfs-cluster</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jpmxcfs</groupId>
+      <artifactId>jpmxcfs-daemon</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jpmxcfs</groupId>
+      <artifactId>jpmxcfs-history</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jpmxcfs</groupId>
+      <artifactId>jpmxcfs-app</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jpmxcfs</groupId>
+      <artifactId>jpmxcfs-system-tests</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

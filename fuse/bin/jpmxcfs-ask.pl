@@ -1,4 +1,4 @@
-# Lets the daemon run a command that only reads, which spares a start of Java:
+# Lets the history process of a daemon run a command that only reads, which spares a start of Java:
 #   perl jpmxcfs-ask.pl LAUNCHER BUILD-ID WORD...
 # If no daemon takes the command in time, the launcher runs it in Java, which also explains each failure.
 # Only modules of perl-base may be used: every Debian has it, but not JSON::PP or MIME::Base64.
@@ -6,6 +6,7 @@ use strict;
 
 my $SOCKETS = '/run/jpmxcfs';
 my $SECONDS_MAX = 2;    # a little more than the daemon gives a command
+my $TRIES_MAX = 10;     # while the history process starts
 
 # Constants of Linux. The module Socket would take three times as long to load as Perl to start.
 my ($AF_UNIX, $SOCK_STREAM, $TIOCGWINSZ) = (1, 1, 0x5413);
@@ -95,10 +96,14 @@ sub require_mount {
 sub ask {
     local $SIG{ALRM} = sub { die "no answer\n" };
     local $SIG{PIPE} = 'IGNORE';
-    alarm $SECONDS_MAX;
-    my ($daemon, $point) = connect_to_daemon();
-    syswrite($daemon, request());
-    my $reply = <$daemon> // '';
+    my ($reply, $point);
+    for (1 .. $TRIES_MAX) {
+        alarm $SECONDS_MAX;
+        (my $daemon, $point) = connect_to_daemon();
+        syswrite($daemon, request());
+        $reply = <$daemon> // '';
+        last if $reply !~ /^\{"refusal":.*"retry":true\}\}\n\z/;
+    }
     $reply =~ /^\{"result":\{.*\}\}\n\z/ or die "refused\n";
     my %result = (
         $reply =~ /"(exitStatus|hasMount)":(\w+)/g,

@@ -1,20 +1,27 @@
 # shellcheck shell=bash
-# For the launcher jpmxcfs, which sources this: makes the archive of loaded classes by one life of a daemon.
+# For the launcher jpmxcfs, which sources this: makes an archive of loaded classes by one life of a daemon, or of
+# its history process (the engine "history").
 # The launcher sets the variables that are not set here.
 # shellcheck disable=SC2154
 
 # Makes the archive by starting, using and stopping a daemon in a scratch directory, unless another process has done it.
 # It takes some seconds of CPU: who calls this gives it a low priority and does not wait.
 make_class_archive() {
-    local lock scratch
+    local lock
     choose_class_archive
     exec {lock}>"$archives/classes.lock"
-    flock -w 60 "$lock" || return 0
-    ! has_class_archive || return 0
+    if flock -w 60 "$lock" && ! has_class_archive; then
+        make_missing_archive
+    fi
+    exec {lock}>&-
+}
+
+make_missing_archive() {
+    local scratch
     read_archive_key
     scratch=$(mktemp -d "${TMPDIR:-/tmp}/jpmxcfs.XXXXXX")
     mkdir "$scratch/mount"
-    train "$scratch" || true
+    (train "$scratch") || true
     # Nothing may come back of a package that was removed meanwhile.
     if [[ -f $app/jpmxcfs.jar ]]; then
         rm -f "$archive.key" "$archive.failed"
@@ -47,9 +54,14 @@ train() {
             apart=(unshare --net)
             ;;
     esac
-    set_java_command daemon "$make_archive$1/archive" -Xlog:disable
+    if [[ $engine == history ]]; then
+        engine=local set_java_command daemon
+        export JPMXCFS_MAKE_ARCHIVE=$make_archive$1/history-archive
+    else
+        set_java_command daemon "$make_archive$1/archive" -Xlog:disable
+    fi
     env -u NOTIFY_SOCKET timeout -k 5 1200 "${apart[@]}" "${java_command[@]}" mount "$1/mount" --data-dir="$1/data" \
-        --run-dir="$1/run" --engine="$engine" --corosync-conf="$conf" --node=scratch --group=root \
+        --run-dir="$1/run" --engine="${engine/history/local}" --corosync-conf="$conf" --node=scratch --group=root \
         --ipc-service="jpmxcfs-$$" --foreground </dev/null >/dev/null 2>&1 &
     pid=$!
     until [[ -e $1/mount/.version ]] || ! kill -0 "$pid" 2>/dev/null; do
@@ -57,6 +69,7 @@ train() {
     done
     if mountpoint -q "$1/mount"; then
         use_once "$1/mount" >/dev/null 2>&1 || true
+        [[ $engine != history ]] || use_history_once "$1" >/dev/null 2>&1 || true
         [[ $engine != netty ]] || admit_once "$1" "$((port + 1))" </dev/null >/dev/null 2>&1 || true
         # Also while something else on this machine looks at it, or a container that began meanwhile has a copy of it.
         umount --force --lazy "$1/mount" || true
@@ -68,17 +81,29 @@ train() {
 use_once() {
     mkdir -p "$1/nodes/scratch/qemu-server" "$1/priv/lock/scratch"
     echo scratch >"$1/nodes/scratch/qemu-server/100.conf"
-    cat "$1"/.[a-z]* "$1/nodes/scratch/qemu-server/100.conf"
+    cat "$1"/.[a-z]* "$1/.jpmxcfs" "$1/nodes/scratch/qemu-server/100.conf"
     mv "$1/nodes/scratch/qemu-server/100.conf" "$1/scratch"
+    echo scratch >"$1/removed"
+    rm "$1/removed"
     rmdir "$1/priv/lock/scratch"
     ls -l "$1"
-    # The commands of people use this archive, too: the daemon runs these, and so loads their classes.
-    "$self" status "$1"
-    "$self" health "$1" --json
-    "$self" check "$1"
-    "$self" history "$1/scratch"
-    "$self" diff "$1/scratch"
-    rm "$1/scratch"
+}
+
+# Uses the history process of the daemon in the directory $1, and ends it. The commands of people use its archive, too.
+use_history_once() {
+    local pid
+    "$self" status "$1/mount"
+    "$self" health "$1/mount" --json
+    "$self" check "$1/mount"
+    "$self" history "$1/mount/scratch"
+    "$self" diff "$1/mount/scratch"
+    pid=$(grep -o '"historyProcess":{"processId":[1-9][0-9]*' "$1/mount/.jpmxcfs") || return
+    pid=${pid##*:}
+    kill "$pid"
+    while kill -0 "$pid"; do
+        sleep 0.1
+    done
+    mv "$1/history-archive" "$1/archive" # before the next process can write it
 }
 
 # Lets a second node with the port $2 join the daemon in the directory $1, which loads the classes of TLS for that.

@@ -105,6 +105,8 @@ runs_tests_of() {
     [[ -n $chosen && $chosen != *!* ]] || return 0
     chosen=${chosen//org.jpmxcfs:/:}
     chosen=${chosen//:jpmxcfs-/},
+    # Any other name is that of a module below fuse.
+    [[ $chosen =~ ^(,(log|materializer|transport|bench))*,$ ]] || chosen+=fuse,
     # The tests of fuse need all that those of other modules do.
     [[ -z $adds || ! $chosen =~ ,($adds), ]] || chosen+=fuse,
     [[ $chosen =~ ,($modules), ]]
@@ -173,7 +175,8 @@ find_missing_for_whole_suite() {
 # Prints a digest over the content of all that the application is made of. Dates say nothing: a copy of a checkout has
 # new ones, and a file that is put back may have an old one.
 sources_digest() {
-    (cd "$root" && find pom.xml {log,materializer,transport,fuse}/{pom.xml,src/main} fuse/src/build -type f -print0 |
+    (cd "$root" && find pom.xml log materializer transport fuse -name target -prune -o -path '*/src/test' -prune -o -type f \
+        \( -name pom.xml -o -path '*/src/main/*' -o -path 'fuse/src/build/*' \) -print0 |
         LC_ALL=C sort -z | xargs -0 sha1sum | sha1sum)
 }
 
@@ -216,7 +219,7 @@ give_to_owner() {
     local owner
     ((EUID == 0)) || return 0
     owner=$(stat -c %u:%g "$root")
-    [[ $owner == 0:* ]] || chown -R -h --from=0 "$owner" "$root"/target "$root"/*/target 2>/dev/null || true
+    [[ $owner == 0:* ]] || chown -R -h --from=0 "$owner" "$root"/{.,*,fuse/*}/target 2>/dev/null || true
 }
 
 build() {
@@ -230,7 +233,7 @@ build() {
         : >"$log"
         sources=$(sources_digest)
         say "building with Maven and Java $java_version, once for each state of the sources (Maven downloads what it lacks)"
-        run_maven package -Dapplication -pl fuse -am | show_progress "$log" pick_maven_line || {
+        run_maven package -Dapplication -pl fuse/app -am | show_progress "$log" pick_maven_line || {
             maven_errors "$log"
             give_to_owner
             die "the build failed; all of its output is in $log"
@@ -253,7 +256,7 @@ prepare() {
 # Carries out `test` or `package`. Their help needs neither Java nor anything else that may be missing here.
 run_in_checkout() {
     if [[ " ${*:2} " =~ \ (-h|--help)\  ]]; then
-        sed -n "/^\\$ jpmxcfs $1 --help\$/,/^-> 0\$/{//!p}" "$root/fuse/src/test/resources/golden/help.txt"
+        sed -n "/^\\$ jpmxcfs $1 --help\$/,/^-> 0\$/{//!p}" "$root/fuse/app/src/test/resources/golden/help.txt"
     elif [[ $1 == test ]]; then
         choose_tests "${@:2}"
         prepare test "${for_maven[@]}"
@@ -300,10 +303,16 @@ make_packages() {
 
 # Reads the arguments of `test`: sets for_maven to those that Maven gets, and tests to the short or the whole suite.
 choose_tests() {
-    local word
+    local word last='' modules
     tests=short
+    # To Maven, fuse is only the parent of these.
+    modules=$(IFS=, && set -- fuse/{app,base,cluster,daemon,history,mount,proxmox,system-tests} && echo "$*")
     for_maven=()
     for word in "$@"; do
+        if [[ $last =~ ^(-pl|--projects)$ || $word =~ ^(-pl|--projects)= ]]; then
+            word=$(sed -E "s#(^|[=,])(fuse|(org.jpmxcfs)?:jpmxcfs-fuse)(,|\$)#\1$modules\4#" <<<"$word")
+        fi
+        last=$word
         case $word in
             --all) tests=whole ;;
             # Who names a test wants that one.

@@ -4,20 +4,30 @@
 (function () {
   const ROUTES = "/cluster/jpmxcfs";
   const ITEM_ID = "jpmxcfs-history";
-  const BUSY = 429;
+  const UNDONE_OF_OLDER_NODE = /is undone already/; // its refusal lacks the field "undone"
+  const BUSY = 429; // with another request, or with its start
   const NOT_IMPLEMENTED = 501;
-  const BUSY_TRIES = 5;
+  const BUSY_TRIES = 15;
   const PAUSE_MILLIS = 400;
   const EMPTY_PAGES_MAX = 10; // of a search that finds nothing, before the user has to ask for more
   const RECORDING_MILLIS = 1500; // an observer has a change a moment after Proxmox has made it
   const TYPING_MILLIS = 400;
+  const PAGE_CHANGES_MAX = 200;
+  const WIDE_PIXELS = 850; // a narrower grid folds its short columns into the cells of the others
 
   // Translucent, so that they suit the light and the dark theme.
   const STYLE = `
     .jpmxcfs-text, .jpmxcfs-text div { white-space: pre-wrap; overflow-wrap: anywhere; }
     .jpmxcfs-text del, .jpmxcfs-text ins { padding: 0 3px; border-radius: 2px; }
     .jpmxcfs-text del { background: rgba(255, 90, 70, 0.22); }
-    .jpmxcfs-text ins { background: rgba(33, 191, 75, 0.22); text-decoration: none; }`;
+    .jpmxcfs-text ins { background: rgba(33, 191, 75, 0.22); text-decoration: none; }
+    .jpmxcfs-text b { font-weight: 600; }
+    .jpmxcfs-name { font-family: monospace; opacity: 0.7; }
+    .jpmxcfs-folded { display: none; }
+    .jpmxcfs-narrow .jpmxcfs-folded { display: block; }
+    .jpmxcfs-folded .jpmxcfs-name { float: right; margin-left: 8px; }
+    .jpmxcfs-details { display: none; margin-top: 4px; }
+    .x-grid-item-selected .jpmxcfs-details { display: block; }`;
 
   // --- text -------------------------------------------------------------------------------------
 
@@ -35,6 +45,34 @@
     return `<p class="jpmxcfs-text">${escaped(text)}</p>`;
   }
 
+  // A daemon of an older release sends no name and no summary.
+  function nameOf(row) {
+    return row.changeName ?? row.number;
+  }
+
+  function nameHtml(row) {
+    return `<span class="jpmxcfs-name">${escaped(nameOf(row))}</span>`;
+  }
+
+  // The settings appear below the summary when the row is selected, or when they are what was searched for.
+  function changeHtml(row, isOfGuest) {
+    const object = isOfGuest ? row.object.replace(/^(?:vm|ct) .*|^guest-(firewall) .*/s, "$1") : row.object;
+    const heading = object && `<b>${escaped(object)}:</b> `;
+    const details = row.summary && !row.isFoundBySetting ? "jpmxcfs-details" : "";
+    const settings = row.settings.length ? `<div class="${details}">${settingsHtml(row.settings)}</div>` : "";
+    const summary = `<div class="jpmxcfs-text">${heading}${escaped(row.summary ?? row.action)}</div>`;
+    return `<div class="jpmxcfs-folded">${nameHtml(row)}</div>${summary}${settings}`;
+  }
+
+  function timeText(seconds) {
+    return seconds ? Ext.Date.format(new Date(seconds * 1000), "Y-m-d H:i:s") : "";
+  }
+
+  function timeHtml(row) {
+    const author = row.user || (row.node && `on ${row.node}`);
+    return `${timeText(row.time)}<div class="jpmxcfs-folded jpmxcfs-text">${escaped(author)}</div>`;
+  }
+
   function previewHtml(plan) {
     let html = plan.settings.length ? paragraph("These settings are set back:") + settingsHtml(plan.settings) : "";
     if (plan.forRoot.length) {
@@ -43,6 +81,34 @@
       html += `<pre>${escaped(plan.command)}</pre>`;
     }
     return html + plan.notes.map(paragraph).join("") || paragraph("No setting has to be set back.");
+  }
+
+  // --- CSV --------------------------------------------------------------------------------------
+
+  const CSV_COLUMNS = {
+    time: (row) => new Date(row.time * 1000).toISOString().replace(".000", ""),
+    name: nameOf,
+    user: (row) => row.user,
+    node: (row) => row.node,
+    object: (row) => row.object,
+    action: (row) => row.action,
+    summary: (row) => row.summary,
+    settings: (row) => row.settings.map((one) => `${one.name}: ${one.before ?? ""} -> ${one.after ?? ""}`).join("\n"),
+  };
+
+  // The apostrophe keeps a spreadsheet from running a text as a formula.
+  function csvField(value) {
+    const text = String(value ?? "");
+    return `"${/^(?:[\t\r]|\s*[=+@-])/.test(text) ? "'" : ""}${text.replaceAll('"', '""')}"`;
+  }
+
+  // Without the byte order mark, Excel does not read UTF-8.
+  function saveCsv(rows, fileName) {
+    const fields = (row) => Object.values(CSV_COLUMNS).map((column) => column(row));
+    const lines = [Object.keys(CSV_COLUMNS), ...rows.map(fields)].map((line) => `${line.map(csvField).join(",")}\r\n`);
+    const href = URL.createObjectURL(new Blob(["\ufeff", lines.join("")], { type: "text/csv;charset=utf-8" }));
+    Object.assign(document.createElement("a"), { href, download: fileName }).click();
+    URL.revokeObjectURL(href);
   }
 
   // --- requests ---------------------------------------------------------------------------------
@@ -61,16 +127,17 @@
         success: (response) => resolve(response.result.data),
         failure: (response) => {
           const result = response.result ?? {};
-          const details = Object.entries(result.errors ?? {}).map(([name, why]) => `${name}: ${why}`);
+          const { undone, ...errors } = result.errors ?? {};
+          const details = Object.entries(errors).map(([name, why]) => `${name}: ${why}`);
           const reason = result.message ?? (response.statusText || "no connection");
           const error = new Error([reason.trim(), ...details].join("\n"));
-          reject(Object.assign(error, { status: Number(result.status ?? response.status) }));
+          reject(Object.assign(error, { status: Number(result.status ?? response.status), undone }));
         },
       });
     });
   }
 
-  async function askHistory(path, params) {
+  async function askHistory(path, params, onRetry) {
     for (let tries = 1; ; tries++) {
       try {
         return await request("GET", ROUTES + path, params);
@@ -82,6 +149,7 @@
           throw error;
         }
       }
+      onRetry?.();
       await pause();
     }
   }
@@ -113,14 +181,24 @@
     }
   }
 
-  // Returns what the user has to know afterwards. Also a refused request may leave a pending change.
-  async function carryOut(plan) {
-    const remarks = [];
+  // The daemon refuses to plan the undo of a change that is undone, so a second plan has what was missed.
+  async function readBack(askPlan) {
     try {
-      await sendRequests(plan);
+      const missed = (await askPlan()).settings.map((setting) => setting.name);
+      return missed.length ? [`Proxmox has accepted the undo, but has not set back: ${missed.join(", ")}`] : [];
     } catch (error) {
-      remarks.push(`The undo has stopped: ${error.message}`, "The history shows what was set back.");
+      const isUndone = error.undone || UNDONE_OF_OLDER_NODE.test(error.message);
+      return isUndone ? [] : [`The undo was sent, but not checked: ${error.message}`];
     }
+  }
+
+  // Returns what the user has to know afterwards. Also a refused request may leave a pending change.
+  async function carryOut(plan, askPlan) {
+    const failure = await sendRequests(plan).catch((error) => error);
+    await pause(RECORDING_MILLIS);
+    const remarks = failure
+      ? [`The undo has stopped: ${failure.message}`, "The history shows what was set back."]
+      : await readBack(askPlan);
     const pending = (await request("GET", `${plan.route}/pending`))
       .filter((one) => one.pending !== undefined || one.delete)
       .map((one) => one.key)
@@ -136,9 +214,10 @@
   }
 
   async function previewUndo(row, source, afterwards) {
-    const plan = await askHistory(`/guests/${row.guest}/undo`, { change: row.number, source });
+    const askPlan = () => askHistory(`/guests/${row.guest}/undo`, { change: row.number, source });
+    const plan = await askPlan();
     const dialog = Ext.create("Ext.window.Window", {
-      title: escaped(`Undo change ${row.number} of ${row.object}`),
+      title: escaped(`Undo change ${nameOf(row)} of ${row.object}`),
       modal: true,
       width: 600,
       maxHeight: 600,
@@ -154,8 +233,7 @@
 
     async function confirmed() {
       dialog.setLoading(true);
-      const remarks = await carryOut(plan).catch((error) => [error.message]);
-      await pause(RECORDING_MILLIS);
+      const remarks = await carryOut(plan, askPlan).catch((error) => [error.message]);
       dialog.close();
       afterwards();
       if (remarks.length) {
@@ -166,23 +244,48 @@
 
   // --- the tab ----------------------------------------------------------------------------------
 
-  function textColumn(text, dataIndex, size) {
-    return { text, dataIndex, renderer: escaped, sortable: false, menuDisabled: true, ...size };
+  function column(text, html, size) {
+    const renderer = (value, cell, { data }) => html(data);
+    return { text, renderer, variableRowHeight: true, sortable: false, menuDisabled: true, ...size };
+  }
+
+  function textColumn(text, field, size) {
+    return column(text, (row) => `<div class="jpmxcfs-text">${escaped(row[field])}</div>`, size);
   }
 
   function changeColumns(isOfGuest) {
-    const time = (seconds) => Ext.Date.format(new Date(seconds * 1000), "Y-m-d H:i:s");
-    const action = (text, cell, { data }) => {
-      const object = isOfGuest ? data.object.replace(/^(?:vm|ct) .*|^guest-(firewall) .*/s, "$1") : data.object;
-      return `<div class="jpmxcfs-text">${escaped(`${object} ${text}`.trim())}</div>`;
-    };
     return [
-      textColumn(gettext("Time"), "time", { width: 165, renderer: time }),
-      textColumn(gettext("User name"), "user", { width: 120 }),
-      textColumn(gettext("Node"), "node", { width: 80 }),
-      textColumn(gettext("Action"), "action", { width: isOfGuest ? 130 : 170, renderer: action }),
-      textColumn("Change", "settings", { flex: 1, minWidth: 200, variableRowHeight: true, renderer: settingsHtml }),
+      column(gettext("Time"), timeHtml, { width: 160 }),
+      textColumn(gettext("User name"), "user", { width: 130, isFolded: true }),
+      textColumn(gettext("Node"), "node", { width: 90, isFolded: true }),
+      column("Change", (row) => changeHtml(row, isOfGuest), { flex: 1 }),
+      column(gettext("Name"), nameHtml, { width: 90, isFolded: true }),
     ];
+  }
+
+  function fold(grid, width) {
+    const isNarrow = width < WIDE_PIXELS;
+    grid.toggleCls("jpmxcfs-narrow", isNarrow);
+    grid.query("gridcolumn[isFolded]").forEach((folded) => folded.setHidden(isNarrow));
+  }
+
+  async function showBlame(path, source) {
+    const { settings } = await askHistory(`${path}/blame`, source ? { source } : {});
+    const grid = {
+      xtype: "grid",
+      bufferedRenderer: false,
+      store: { fields: ["name", "value", "number", "changeName", "time", "user"], data: settings },
+      viewConfig: { enableTextSelection: true },
+      columns: [
+        textColumn("Setting", "name", { width: 140 }),
+        textColumn(gettext("Value"), "value", { flex: 1 }),
+        column(gettext("Time"), (line) => timeText(line.time), { width: 160 }),
+        textColumn(gettext("User name"), "user", { width: 130 }),
+        column("Change", nameHtml, { width: 90 }),
+      ],
+    };
+    const title = "Who set each setting";
+    Ext.create("Ext.window.Window", { title, modal: true, width: 900, height: 500, layout: "fit", items: grid }).show();
   }
 
   async function showFindings(source) {
@@ -219,24 +322,57 @@
       return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
     }
 
-    async function nextPage(before) {
-      let page = { source, older: before, changes: [] };
+    function pageAfter(page, parameters, onRetry) {
+      const position = page.older && { before: page.older, source: page.source };
+      return askHistory(path, { ...parameters, ...position }, onRetry);
+    }
+
+    async function nextPage(before, onRetry) {
+      const parameters = filters();
+      let page = { source, older: before };
       let count = 0;
       do {
-        page = await askHistory(path, { ...filters(), ...(page.older && { before: page.older, source: page.source }) });
+        page = await pageAfter(page, parameters, onRetry);
       } while (!page.changes.length && page.older && ++count < EMPTY_PAGES_MAX);
-      return page;
+      return { ...page, changes: page.changes.map((row) => ({ ...row, isFoundBySetting: !!parameters.setting })) };
+    }
+
+    // All rows of the filter or, after an error, none. Leaving the tab cancels it.
+    async function save() {
+      const parameters = { ...filters(), limit: PAGE_CHANGES_MAX };
+      const rows = [];
+      let page = {};
+      try {
+        do {
+          grid.setLoading(`Reading the history: ${rows.length} rows`);
+          page = await pageAfter(page, parameters);
+          rows.push(...page.changes);
+        } while (page.older && !grid.destroyed);
+      } finally {
+        if (!grid.destroyed) {
+          grid.setLoading(false);
+        }
+      }
+      if (!page.older) {
+        saveCsv(rows, `history${path.replaceAll("/", "-")}.csv`);
+      }
+    }
+
+    function showNotes(notes) {
+      grid.down("#trouble").setHtml(notes.map(escaped).join("<br>"));
+      grid.down("#trouble").setHidden(!notes.length);
     }
 
     async function load(before) {
       const thisLoad = ++newestLoad;
+      const isWanted = () => !grid.destroyed && thisLoad === newestLoad;
+      const onRetry = () => isWanted() && showNotes(["Waiting for the history..."]);
       grid.down("#older").setDisabled(true);
-      const page = await nextPage(before).catch((error) => ({ error }));
-      if (grid.destroyed || thisLoad !== newestLoad) {
+      const page = await nextPage(before, onRetry).catch((error) => ({ error }));
+      if (!isWanted()) {
         return;
       }
-      grid.down("#trouble").setHtml(escaped(page.error?.message));
-      grid.down("#trouble").setHidden(!page.error);
+      showNotes(page.error ? [page.error.message] : (page.notes ?? []));
       if (!page.error) {
         ({ source, older } = page);
         grid.getStore().loadData(page.changes, before > 0);
@@ -253,6 +389,8 @@
       reload,
       loadOlder: () => load(older),
       undo: () => previewUndo(grid.getSelection()[0].data, source, reload).catch(report),
+      save: () => save().catch(report),
+      blame: () => showBlame(path, source).catch(report),
       findings: () => showFindings(source).catch(report),
     };
   }
@@ -265,21 +403,26 @@
       xtype,
       itemId,
       emptyText,
-      width: 100,
+      width: 115,
       listeners: { change: { fn: act("reload"), buffer: TYPING_MILLIS } },
       ...more,
     });
-    const ofDatacenter = [
-      "-",
-      button("destroyed", "Destroyed Guests", "reload", { enableToggle: true }),
-      button("findings", "Findings", "findings"),
-    ];
-    const tools = [
+    const ownButtons = {
+      guest: ["-", button("blame", "Blame", "blame", { tooltip: "Who set each setting, and when" })],
+      node: [],
+      datacenter: [
+        "-",
+        button("destroyed", "Destroyed Guests", "reload", { enableToggle: true }),
+        button("findings", "Findings", "findings"),
+      ],
+    };
+    const buttons = [
       button("reload", gettext("Reload"), "reload"),
       button("undo", gettext("Undo"), "undo", { disabled: true }),
-      button("older", "Load Older", "loadOlder", { disabled: true }),
-      ...(type === "datacenter" ? ofDatacenter : []),
-      "->",
+      button("save", "Save CSV", "save", { tooltip: "All rows of the filter, also those that are not loaded" }),
+      ...ownButtons[type],
+    ];
+    const fields = [
       filter("textfield", "user", gettext("User"), { maxLength: 128, enforceMaxLength: true }),
       filter("textfield", "setting", "Setting", { maxLength: 128, enforceMaxLength: true }),
       filter("datefield", "since", gettext("Since"), { format: "Y-m-d" }),
@@ -291,11 +434,13 @@
       title: "History",
       iconCls: "fa fa-clock-o",
       bufferedRenderer: false,
-      store: { fields: ["number", "time", "user", "node", "object", "action", "settings", "guest"] },
+      store: { fields: ["number", "changeName", "time", "user", "node", "object", "action", "summary", "settings"] },
       viewConfig: { enableTextSelection: true, emptyText: "No changes" },
       columns: changeColumns(type === "guest"),
       dockedItems: [
-        { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: tools },
+        { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: buttons },
+        { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: fields },
+        { xtype: "toolbar", dock: "bottom", items: [button("older", "Load Older", "loadOlder", { disabled: true })] },
         { xtype: "component", dock: "top", itemId: "trouble", userCls: "pmx-hint", padding: 10, hidden: true },
       ],
       listeners: {
@@ -303,6 +448,7 @@
           grid.jpmxcfs = listing(grid, path);
           grid.jpmxcfs.reload();
         },
+        resize: fold,
         selectionchange: function (model, selected) {
           this.down("#undo").setDisabled(!selected[0]?.data.guest);
         },

@@ -1,7 +1,9 @@
 /*
  * Measures mounts that are there side by side: each operation on each of them in turns, so that what else the machine
- * does meets all alike. Prints the median and the 10th percentile of each in microseconds, and the ratio of the first
- * one's median to that of each other, and the 99th percentile of each.
+ * does meets all alike. Prints the median (p50) and the 99th percentile (p99) of each in microseconds, and the ratios
+ * of the first one to each other. Each figure is taken within a turn; the median of the turns is printed.
+ *
+ * A turn must be long for an honest p99: what a daemon does in the background after a short one delays the next mount.
  *
  *   mountbench [-t TURNS] [-w TURNS] [-n COUNT] [WORD] NAME=DIR ...
  *
@@ -25,13 +27,15 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MOUNTS_MAX = 8, SHORT = 50, FILES = 2000, DIRECTORIES = 100, FILES_OF_EACH = 100, SMALL = 512, LARGE = 1 << 20 };
+enum { TURNS = 5, WARM_UP = 8, LONG_TURN = 2000, P99_SAMPLES_MIN = 100 };
+enum { MOUNTS_MAX = 8, FILES = 2000, DIRECTORIES = 100, FILES_OF_EACH = 100, SMALL = 512, LARGE = 1 << 20 };
 
 struct mount {
     const char *name;
-    int root;    /* its directory; reached so also in another namespace of mounts */
-    int held;    /* a small file that stays open, or 0 */
-    long *nanos; /* of each operation of the present kind */
+    int root;  /* its directory; reached so also in another namespace of mounts */
+    int held;  /* a small file that stays open, or 0 */
+    long *p50; /* nanoseconds, for each turn of the present operation */
+    long *p99;
 };
 
 struct operation {
@@ -89,6 +93,12 @@ static void read_many(struct mount *m, int i) { (void)m, read_file(file_name("f"
 static void read_held(struct mount *m, int i) {
     if (m->held == 0) m->held = opened(file_name("f", 1), O_RDONLY); /* not before it is quiet */
     (void)i, get(m->held, SMALL);
+}
+
+static void stat_many(struct mount *m, int i) {
+    struct stat status;
+    (void)m;
+    if (stat(file_name("f", i % FILES), &status) != 0) err(1, "stat");
 }
 
 static void stat_missing(struct mount *m, int i) {
@@ -186,20 +196,21 @@ static void find(struct mount *m, int i) {
 }
 
 static const struct operation operations[] = {
-    {"read as Perl does", NULL, read_as_perl, 50, 100, 200, 1},
-    {"open + read 512 B, one file", NULL, read_one, 50, 100, 200, 1},
-    {"the same, 2,000 files", NULL, read_many, 50, 100, 200, 1},
-    {"read of a held descriptor", NULL, read_held, 50, 10, 200, 1},
-    {"stat of a missing name", NULL, stat_missing, 50, 50, 200, 1},
+    {"read as Perl does", NULL, read_as_perl, TURNS, WARM_UP, LONG_TURN, 1},
+    {"open + read 512 B, one file", NULL, read_one, TURNS, WARM_UP, LONG_TURN, 1},
+    {"the same, 2,000 files", NULL, read_many, TURNS, WARM_UP, LONG_TURN, 1},
+    {"read of a held descriptor", NULL, read_held, TURNS, WARM_UP, LONG_TURN, 1},
+    {"stat, 2,000 files", NULL, stat_many, TURNS, WARM_UP, LONG_TURN, 1},
+    {"stat of a missing name", NULL, stat_missing, TURNS, WARM_UP, LONG_TURN, 1},
     {"ls -l of 2,000", NULL, list_long, 30, 10, 1, 1},
     {"find over 10,000 files", NULL, find, 30, 10, 1, 1},
-    {"save as Perl does", NULL, save_as_perl, 100, 200, 50, 0},
-    {"Perl's save under a lock", NULL, save_under_lock, 100, 100, 50, 0},
-    {"overwrite 512 B", NULL, overwrite, 100, 200, 50, 0},
-    {"create + write 512 B", NULL, create, 100, 200, 50, 0},
-    {"atomic replace 512 B", NULL, replace, 100, 100, 50, 0},
-    {"open + read, just replaced", replace, read_many, 100, 100, 50, 0},
-    {"lock: mkdir + rmdir", NULL, lock, 100, 100, 50, 0},
+    {"save as Perl does", NULL, save_as_perl, TURNS, WARM_UP, LONG_TURN, 0},
+    {"Perl's save under a lock", NULL, save_under_lock, TURNS, WARM_UP, LONG_TURN, 0},
+    {"overwrite 512 B", NULL, overwrite, TURNS, WARM_UP, LONG_TURN, 0},
+    {"create + write 512 B", NULL, create, TURNS, WARM_UP, LONG_TURN, 0},
+    {"atomic replace 512 B", NULL, replace, TURNS, WARM_UP, LONG_TURN, 0},
+    {"open + read, just replaced", replace, read_many, TURNS, WARM_UP, LONG_TURN, 0},
+    {"lock: mkdir + rmdir", NULL, lock, TURNS, WARM_UP, LONG_TURN, 0},
     {"500 KB in writes of 512 B", NULL, write_in_pieces, 5, 1, 1, 0},
     {"1 MiB in one write", NULL, write_large, 20, 10, 3, 0},
     {"read of 1 MiB", NULL, read_large, 50, 50, 10, 1},
@@ -247,43 +258,86 @@ static long now(void) {
     return t.tv_sec * 1000000000L + t.tv_nsec;
 }
 
+static int by_value(const void *a, const void *b) {
+    long x = *(const long *)a, y = *(const long *)b;
+    return (x > y) - (x < y);
+}
+
+/* Sorts the values. */
+static long percentile(long *values, int count, int percent) {
+    qsort(values, count, sizeof *values, by_value);
+    return values[(long)count * percent / 100];
+}
+
+static long *allocated(int count) {
+    long *values = calloc(count, sizeof *values);
+    if (values == NULL) err(1, "calloc");
+    return values;
+}
+
 static void take_turn(struct mount *m, const struct operation *o, int turn) {
+    long *nanos = allocated(o->length);
     enter(m);
     for (int i = 0; i < o->length; i++) {
         int number = (turn + o->warm_up) * o->length + i;
         if (o->before != NULL) o->before(m, number);
         long begin = now();
         o->run(m, number);
-        if (turn >= 0) m->nanos[turn * o->length + i] = now() - begin;
+        nanos[i] = now() - begin;
     }
+    if (turn >= 0) {
+        m->p50[turn] = percentile(nanos, o->length, 50);
+        m->p99[turn] = percentile(nanos, o->length, 99);
+    }
+    free(nanos);
 }
 
-static int by_value(const void *a, const void *b) {
-    long x = *(const long *)a, y = *(const long *)b;
-    return (x > y) - (x < y);
+static void print_header(const struct mount *mounts, int count) {
+    printf("%-28s", "");
+    for (int i = 0; i < count; i++) printf(" %15s, us", mounts[i].name);
+    for (int i = 1; i < count; i++) printf(" %*s %s", 14 - (int)strlen(mounts[i].name), "to", mounts[i].name);
+    printf("\n%-28s", "operation");
+    for (int i = 0; i < count; i++) printf(" %10s %8s", "p50", "p99");
+    for (int i = 1; i < count; i++) printf(" %8s %6s", "p50", "p99");
+    printf("\n");
+}
+
+static void print_row(const struct operation *o, struct mount *mounts, int count) {
+    double p50[MOUNTS_MAX], p99[MOUNTS_MAX];
+    int has_p99 = o->length >= P99_SAMPLES_MIN;
+    printf("%-28s", o->name);
+    for (int i = 0; i < count; i++) {
+        p50[i] = percentile(mounts[i].p50, o->turns, 50) / 1e3;
+        p99[i] = percentile(mounts[i].p99, o->turns, 50) / 1e3;
+        if (has_p99) printf(" %10.1f %8.1f", p50[i], p99[i]);
+        else printf(" %10.1f %8s", p50[i], "-");
+    }
+    for (int i = 1; i < count; i++) {
+        if (has_p99) printf(" %8.2f %6.2f", p50[0] / p50[i], p99[0] / p99[i]);
+        else printf(" %8.2f %6s", p50[0] / p50[i], "-");
+    }
+    printf("\n");
+    fflush(stdout);
 }
 
 static void measure(const struct operation *kind, const struct operation *wanted, struct mount *mounts, int count) {
     struct operation changed = *kind;
     const struct operation *o = &changed;
-    if (kind->length >= SHORT && wanted->turns > 0) changed.turns = wanted->turns;
-    if (kind->length >= SHORT && wanted->warm_up >= 0) changed.warm_up = wanted->warm_up;
-    if (kind->length >= SHORT && wanted->length > 0) changed.length = wanted->length;
-    int samples = o->turns * o->length;
-    for (int i = 0; i < count; i++) mounts[i].nanos = calloc(samples, sizeof(long));
+    if (kind->length == LONG_TURN && wanted->turns > 0) changed.turns = wanted->turns;
+    if (kind->length == LONG_TURN && wanted->warm_up >= 0) changed.warm_up = wanted->warm_up;
+    if (kind->length == LONG_TURN && wanted->length > 0) changed.length = wanted->length;
+    for (int i = 0; i < count; i++) {
+        mounts[i].p50 = allocated(o->turns);
+        mounts[i].p99 = allocated(o->turns);
+    }
     if (o->is_quiet) usleep(500000);
     for (int turn = -o->warm_up; turn < o->turns; turn++)
         for (int i = 0; i < count; i++) take_turn(&mounts[i], o, turn);
-    printf("%-28s", o->name);
-    for (int i = 0; i < count; i++) qsort(mounts[i].nanos, samples, sizeof(long), by_value);
-    for (int i = 0; i < count; i++)
-        printf(" %10.1f %10.1f", mounts[i].nanos[samples / 2] / 1e3, mounts[i].nanos[samples / 10] / 1e3);
-    for (int i = 1; i < count; i++)
-        printf(" %8.3f", (double)mounts[0].nanos[samples / 2] / mounts[i].nanos[samples / 2]);
-    for (int i = 0; i < count; i++) printf(" %10.1f", mounts[i].nanos[samples - 1 - samples / 100] / 1e3);
-    printf("\n");
-    fflush(stdout);
-    for (int i = 0; i < count; i++) free(mounts[i].nanos);
+    print_row(o, mounts, count);
+    for (int i = 0; i < count; i++) {
+        free(mounts[i].p50);
+        free(mounts[i].p99);
+    }
 }
 
 int main(int argc, char **argv) {
@@ -300,12 +354,8 @@ int main(int argc, char **argv) {
     count = argc - optind;
     if (count < 1 || count > MOUNTS_MAX)
         errx(2, "usage: mountbench [-t TURNS] [-w TURNS] [-n COUNT] [WORD] NAME=DIR ...");
-    printf("%-28s", "p50, p10 in us");
-    for (int i = 0; i < count; i++) {
-        open_mount(&mounts[i], argv[i]);
-        printf(" %21s", mounts[i].name);
-    }
-    printf("  ratios of p50, then p99 of each\n");
+    for (int i = 0; i < count; i++) open_mount(&mounts[i], argv[i]);
+    print_header(mounts, count);
     for (int i = 0; i < count; i++) prepare(&mounts[i]);
     for (size_t i = 0; i < sizeof operations / sizeof *operations; i++)
         if (strstr(operations[i].name, word) != NULL) measure(&operations[i], &wanted, mounts, count);

@@ -13,6 +13,7 @@ use JSON::PP ();
 use Socket qw(AF_UNIX MSG_NOSIGNAL SOCK_STREAM pack_sockaddr_un);
 use Time::HiRes qw(CLOCK_MONOTONIC clock_gettime);
 
+use PVE::Cluster;
 use PVE::Exception;
 use PVE::INotify;
 
@@ -21,11 +22,13 @@ our $DIRECTORY = '/run/jpmxcfs';
 # A node that has a history says so under this key of the cluster's status, with the time.
 our $STATUS_KEY = 'jpmxcfs-history';
 
+our $REFUSED = 409;
+
 my $SECONDS_MAX = 2;
 my $LOCK_SECONDS_MAX = 0.2;
 my $LOCK_SECONDS_STEP = 0.02;
 my $REPLY_BYTES_MAX = 4 << 20;
-my ($REFUSED, $BUSY, $UNAVAILABLE) = (409, 429, 503);
+my ($BUSY, $UNAVAILABLE) = (429, 503);
 
 sub socket_path { return "$DIRECTORY/etc-pve.socket" }
 
@@ -35,8 +38,8 @@ sub now { return clock_gettime(CLOCK_MONOTONIC) }
 
 # The message becomes the status line of HTTP.
 sub fail {
-    my ($status, $message) = @_;
-    die PVE::Exception->new(($message =~ s/[^ -~]/?/gr) . "\n", code => $status);
+    my ($status, $message, %details) = @_;
+    die PVE::Exception->new(($message =~ s/[^ -~]/?/gr) . "\n", code => $status, %details);
 }
 
 sub unavailable {
@@ -82,20 +85,27 @@ sub exchange {
     return $reply;
 }
 
+# An announcement outlasts its daemon, so it tells a stopped daemon from none.
+sub why_absent {
+    my $times = PVE::Cluster::get_node_kv($STATUS_KEY);
+    my $here = PVE::INotify::nodename();
+    my $stopped = exists $times->{$here} ? $here : join(', ', sort keys %$times);
+    return "jpmxcfs on $stopped is stopped; start it there, an observer with 'systemctl start jpmxcfs-observe'"
+        if $stopped;
+    return 'no node records a history; install the packages jpmxcfs and jpmxcfs-proxmox-ui,'
+        . " and run 'jpmxcfs observe --install'";
+}
+
 # Returns the result of a request. Each failure is an exception of Proxmox's API.
 sub ask {
     my ($request) = @_;
-    if (!is_here()) {
-        fail($UNAVAILABLE,
-                'no node records a history; on one node, install the packages jpmxcfs and jpmxcfs-proxmox-ui,'
-                . " and run 'jpmxcfs observe --install'");
-    }
+    fail($UNAVAILABLE, why_absent()) if !is_here();
     my $deadline = now() + $SECONDS_MAX;
     my $lock = take_turn();
     my $reply = JSON::PP::decode_json(exchange(JSON::PP::encode_json($request) . "\n", $deadline));
     close $lock;
     my $refusal = $reply->{refusal} or return $reply->{result};
-    return fail($REFUSED, join('; ', grep { length } @$refusal{qw(reason remedy)}));
+    return fail($refusal->{retry} ? $BUSY : $REFUSED, join('; ', grep { length } @$refusal{qw(reason remedy)}));
 }
 
 1;

@@ -17,7 +17,10 @@ use Jpmxcfs::Daemon;
 
 use base 'PVE::RESTHandler';
 
-my @PRIVILEGES = qw(VM.Audit Sys.Audit Sys.Syslog Datastore.Audit SDN.Audit);
+my @PRIVILEGES = qw(
+    Sys.Audit Sys.Syslog User.Modify Group.Allocate Realm.Allocate Permissions.Modify Pool.Audit Pool.Allocate
+    Datastore.Audit Datastore.AllocateSpace Datastore.Allocate SDN.Audit SDN.Allocate
+);
 
 # A daemon renews its key each minute.
 my $STALE_SECONDS = 180;
@@ -54,6 +57,24 @@ sub source_node {
     return (first { $times->{$_} > $newest - $STALE_SECONDS } @nodes) // 'localhost';
 }
 
+# Without VM.Config.Options, Proxmox refuses the whole configuration of a container that has an environment.
+sub refused_guests {
+    my ($only) = @_;
+    my $environment = PVE::RPCEnvironment::get();
+    my $name = $environment->get_user();
+    my $found = PVE::Cluster::get_guest_config_properties(['lxc.environment.runtime'], $only);
+    return map { 0 + $_ }
+        grep { !defined $environment->permissions($name, "/vms/$_")->{'VM.Config.Options'} } keys %$found;
+}
+
+# The users whom Proxmox lists without a privilege on all groups.
+sub readable_users {
+    my $environment = PVE::RPCEnvironment::get();
+    my $name = $environment->get_user();
+    my $groups = $environment->filter_groups($name, [qw(Sys.Audit User.Modify)], 1);
+    return $name, keys %{ $environment->group_member_join([keys %$groups]) };
+}
+
 # The user of this request, with the privileges on the datacenter, its nodes, and further paths.
 sub user_with {
     my (@paths) = @_;
@@ -68,28 +89,41 @@ sub user_with {
     return { name => $name, privileges => \%privileges };
 }
 
+sub user_for_guest {
+    my ($guest, @paths) = @_;
+    if (refused_guests($guest)) {
+        Jpmxcfs::Daemon::fail(403, "Permission check failed (/vms/$guest, VM.Config.Options)");
+    }
+    return user_with("/vms/$guest", @paths);
+}
+
+sub user_for_guests {
+    my (@paths) = @_;
+    return { %{ user_with(all_guests(), @paths) }, refusedGuests => [refused_guests()] };
+}
+
 # No guest has the id 0: it shows what all guests inherit, and so stands for the destroyed ones.
 sub all_guests {
     my $guests = PVE::Cluster::get_vmlist() // {};
     return map { "/vms/$_" } 0, keys %{ $guests->{ids} // {} };
 }
 
-# The paths of users, storages and networks on which privileges may differ: those that permissions or pools name, all of
-# which root has, and below each root one that shows what is inherited.
+# The other paths on which privileges may differ: those that permissions or pools name, all of which root has. Below
+# each, the name "*", which no object has, shows what is inherited.
 sub other_objects {
     my $named = PVE::RPCEnvironment::get()->get_effective_permissions('root@pam');
-    return (map { ($_, "$_/0") } qw(/access /storage /sdn)), grep { m{\A/(?:access|storage|sdn)/} } keys %$named;
+    return '/*', map { ($_, "$_/*") } grep { m{\A/(?!vms/).} } keys %$named;
 }
 
 sub changes {
-    my ($parameters, @paths) = @_;
+    my ($parameters, $user) = @_;
     my %query = (
         guest => 0 + ($parameters->{vmid} // 0),
         destroyed => $parameters->{destroyed} ? JSON::PP::true : JSON::PP::false,
         (map { ($_ => '' . ($parameters->{$_} // '')) } qw(node user setting)),
         (map { ($_ => 0 + ($parameters->{$_} // 0)) } qw(since until before limit)),
     );
-    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', user => user_with(@paths), query => \%query });
+    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', user => $user, query => \%query });
 }
 
 sub add_route {
@@ -129,7 +163,7 @@ add_route(
     description => 'The changes in the whole datacenter, the newest first.',
     needs => ['/', ['Sys.Audit']],
     takes => { %FILTERS, destroyed => optional('boolean', 'Only the destructions of guests.') },
-    code => sub { changes($_[0], all_guests()) },
+    code => sub { changes($_[0], { %{ user_for_guests(other_objects()) }, users => [readable_users()] }) },
 );
 
 add_route(
@@ -138,7 +172,7 @@ add_route(
     description => 'The changes of a node and of its guests, the newest first.',
     needs => ['/nodes/{node}', ['Sys.Audit']],
     takes => { %NODE, %FILTERS },
-    code => sub { changes($_[0], all_guests()) },
+    code => sub { changes($_[0], user_for_guests()) },
 );
 
 add_route(
@@ -147,7 +181,20 @@ add_route(
     description => 'The changes of a guest since its creation, the newest first.',
     needs => ['/vms/{vmid}', ['VM.Audit']],
     takes => { %GUEST, %FILTERS },
-    code => sub { changes($_[0], '/vms/' . (0 + $_[0]{vmid})) },
+    # A guest's change may name other objects: the source of a clone, or a pool.
+    code => sub { changes($_[0], user_for_guest(0 + $_[0]{vmid}, all_guests(), other_objects())) },
+);
+
+add_route(
+    name => 'blame',
+    path => 'guests/{vmid}/blame',
+    description => 'The present settings of a guest, each with the change that set it.',
+    needs => ['/vms/{vmid}', ['VM.Audit']],
+    takes => \%GUEST,
+    code => sub {
+        my $guest = 0 + $_[0]{vmid};
+        return Jpmxcfs::Daemon::ask({ request => 'tab-blame', user => user_for_guest($guest), guest => 0 + $guest });
+    },
 );
 
 add_route(
@@ -158,8 +205,11 @@ add_route(
     takes => { %GUEST, %CHANGE },
     code => sub {
         my ($guest, $change) = map { 0 + $_ } @{ $_[0] }{qw(vmid change)};
-        my $user = user_with("/vms/$guest");
-        return Jpmxcfs::Daemon::ask({ request => 'tab-undo', user => $user, guest => 0 + $guest, change => $change });
+        my $user = user_for_guest($guest);
+        my $plan =
+            Jpmxcfs::Daemon::ask({ request => 'tab-undo', user => $user, guest => 0 + $guest, change => $change });
+        return $plan if !$plan->{undone};
+        return Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, $plan->{notes}[0], errors => { undone => 1 });
     },
 );
 
@@ -170,7 +220,7 @@ add_route(
     needs => ['/', ['Sys.Audit']],
     takes => {},
     code => sub {
-        my $user = user_with(other_objects(), all_guests());
+        my $user = user_for_guests(other_objects());
         return Jpmxcfs::Daemon::ask({ request => 'tab-findings', user => $user });
     },
 );

@@ -17,14 +17,21 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathConstants;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.w3c.dom.Document;
+import org.w3c.dom.NodeList;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,27 +49,45 @@ class ArchitectureTest {
     private static final String ROOT = "org.jpmxcfs.";
     private static final int CLASSES_MAX = 35;
 
-    @ParameterizedTest
-    @CsvSource({
-        "log, materializer|transport|fuse|bench",
-        "materializer, transport|fuse|bench",
-        "transport, materializer|fuse|bench",
-        "fuse, bench"
-    })
-    void shouldKeepTheArrowsBetweenModules(String module, String forbidden) {
-        String[] packages = forbidden.split("\\|");
-        for (int i = 0; i < packages.length; i++) {
-            packages[i] = ROOT + packages[i] + "..";
+    /** Maven lets a module use only these, and what they use. The picture has the same arrows. */
+    @Test
+    void shouldKeepTheOrderOfModules() throws Exception {
+        Map<String, List<String>> allowed =
+                Map.of(
+                        "log", List.of(),
+                        "materializer", List.of("log"),
+                        "transport", List.of("log"),
+                        "fuse/base", List.of("log", "materializer", "transport"),
+                        "fuse/mount", List.of("base"),
+                        "fuse/proxmox", List.of("base"),
+                        "fuse/cluster", List.of("proxmox"),
+                        "fuse/daemon", List.of("mount", "cluster"),
+                        "fuse/history", List.of("proxmox"),
+                        "fuse/app", List.of("daemon", "history"));
+
+        Map<String, List<String>> declared = new HashMap<>();
+        for (String module : allowed.keySet()) {
+            declared.put(module, modulesUsedBy(module));
         }
-        noClasses()
-                .that()
-                .resideInAPackage(ROOT + module + "..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(packages)
-                .because(
-                        "move the class, or hand over a value instead; see docs/internals/architecture.md")
-                .check(CLASSES);
+
+        assertEquals(allowed, declared, "move the class, or pass a value instead");
+    }
+
+    private static List<String> modulesUsedBy(String module) throws Exception {
+        Document pom =
+                DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(Path.of("..", module, "pom.xml").toFile());
+        String own =
+                "/project/dependencies/dependency[groupId='org.jpmxcfs' and not(scope='test')]/artifactId";
+        NodeList used =
+                (NodeList)
+                        XPathFactory.newInstance()
+                                .newXPath()
+                                .evaluate(own, pom, XPathConstants.NODESET);
+        return IntStream.range(0, used.getLength())
+                .mapToObj(i -> used.item(i).getTextContent().replace("jpmxcfs-", ""))
+                .toList();
     }
 
     @ParameterizedTest
@@ -172,9 +197,9 @@ class ArchitectureTest {
     @ParameterizedTest
     @CsvSource({
         "nothing else runs a command, fuse.cli.., fuse.cli..|bench..",
-        "cli and http are two faces of the same services, fuse.http|fuse.http.api|fuse.http.page, fuse.node..|fuse.http..",
+        "cli and http are two faces of the same services, fuse.http|fuse.http.api|fuse.http.page, fuse.node..|fuse.historyprocess|fuse.http..",
         "only a node decides which binding serves, fuse.mount.kernel..|fuse.mount.libfuse2.., fuse.mount.*..|fuse.node..|bench..",
-        "only a node decides which engine orders, fuse.cluster.ordering.*.., fuse.cluster.ordering.*..|fuse.node.."
+        "only a node decides which engine orders, fuse.cluster.ordering.*..|fuse.cluster.observer, fuse.cluster.ordering.*..|fuse.cluster.observer|fuse.node.."
     })
     void shouldLetOnlyTheseKnowARoom(String reason, String rooms, String friends) {
         String[] packages = packages(friends);
@@ -184,6 +209,21 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(packages(rooms))
                 .because(reason)
+                .check(CLASSES);
+    }
+
+    /** The daemon has {@code fuse.proxmox} for its procedures, but must not run the checks. */
+    @Test
+    void shouldKeepChecksOutOfTheDaemon() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        packages(
+                                "fuse.node|fuse.control|fuse.health|fuse.trial|fuse.cluster..|fuse.backup|fuse.http|fuse.http.metrics"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(ROOT + "fuse.proxmox.check")
+                .because("no content may end the mount; ask the history process instead")
                 .check(CLASSES);
     }
 

@@ -7,13 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jpmxcfs.bench.mount.GrowthBenchmark;
 import org.jpmxcfs.bench.mount.ScaleBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Runs {@code bench/run scale} in a short form. */
+/** Runs {@code bench/run scale} and {@code growth} in a short form. */
 class ShortScaleIT {
     @BeforeAll
     static void prepareMounting() throws IOException {
@@ -33,6 +34,18 @@ class ShortScaleIT {
                                 "--line-prefix=" + ShortBenchmarksIT.PREFIX,
                                 "1000",
                                 "10000");
+
+        assertEquals(0, status);
+    }
+
+    @Test
+    void shouldMeasureEachCommand() {
+        int status =
+                new CommandLine(new GrowthBenchmark())
+                        .execute(
+                                "--app=" + Daemon.BUILT,
+                                "--line-prefix=" + ShortBenchmarksIT.PREFIX,
+                                "20");
 
         assertEquals(0, status);
     }

@@ -43,26 +43,14 @@ record Daemon(Process process, Path mountPoint) implements AutoCloseable {
         }
     }
 
-    String residentMebibytes() throws IOException {
-        return residentMebibytes(process.pid());
+    /** With that of its history process. */
+    long residentMebibytes() {
+        return ProcessUsage.residentMebibytes(process.pid())
+                + ProcessUsage.residentMebibytesOfChildren(process.pid());
     }
 
-    static String residentMebibytes(long process) throws IOException {
-        return mebibytes(process, "VmRSS:");
-    }
-
-    String peakMebibytes() throws IOException {
-        return mebibytes(process.pid(), "VmHWM:");
-    }
-
-    private static String mebibytes(long process, String label) throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc", "" + process, "status"))) {
-            if (line.startsWith(label)) {
-                long kibibytes = Long.parseLong(line.replaceAll("\\D", ""));
-                return Long.toString(kibibytes >> 10);
-            }
-        }
-        return "-";
+    long peakMebibytes() {
+        return ProcessUsage.peakMebibytes(process.toHandle());
     }
 
     @Override

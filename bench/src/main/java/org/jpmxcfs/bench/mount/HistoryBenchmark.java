@@ -95,9 +95,9 @@ public final class HistoryBenchmark implements Callable<Integer> {
 
     /** The daemon builds the journal's own index at the same time, on the same processor. */
     private void measureBuild(Daemon daemon) throws IOException, InterruptedException {
-        Duration before = daemon.process().info().totalCpuDuration().orElseThrow();
+        Duration before = ProcessUsage.time(daemon.process());
         double millis = run("history", "-n", "1").millis();
-        Duration used = daemon.process().info().totalCpuDuration().orElseThrow().minus(before);
+        Duration used = ProcessUsage.time(daemon.process()).minus(before);
         table.line(
                 "%d guests, %d changes: built in %.0f s, with %d s of processor time and %s MiB at most",
                 guests, changes, millis / 1e3, used.toSeconds(), daemon.peakMebibytes());

@@ -22,10 +22,10 @@ import picocli.CommandLine.Parameters;
             "Beside them pmxcfs, whose program JPMXCFS_PEER names."
         },
         mixinStandardHelpOptions = true,
-        footer = {"", "Example:", "  bench/run mount Perl --rounds=300"})
+        footer = {"", "Example:", "  bench/run mount Perl --rounds=15"})
 public final class MountBenchmark implements Callable<Integer> {
     @Mixin private BuiltProgram program;
-    @Mixin private MountComparison comparison = new MountComparison(200, 300, 50);
+    @Mixin private MountComparison comparison = new MountComparison(5, 8, 2_000);
 
     @Parameters(
             arity = "0..1",

@@ -72,14 +72,15 @@ public final class ScaleBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         table.line(
-                "%8s %12s %12s %14s %14s %12s %12s",
+                "%8s %12s %12s %14s %14s %12s %12s %12s",
                 "guests",
                 "overwrite us",
                 "absent us",
                 "vmlist same us",
                 "vmlist next us",
                 "readdir us",
-                "resident MiB");
+                "resident MiB",
+                "history MiB");
         if (mounted != null) {
             return measure(mounted, process) ? 0 : 1;
         }
@@ -98,14 +99,17 @@ public final class ScaleBenchmark implements Callable<Integer> {
             made = resize(guests, made, count);
             double[] medians = micros(mount, guests, count, 0.5);
             table.line(
-                    "%8d %12.0f %12.0f %14.0f %14.0f %12.0f %12s",
+                    "%8d %12.0f %12.0f %14.0f %14.0f %12.0f %12s %12s",
                     count,
                     medians[0],
                     medians[1],
                     medians[3],
                     medians[4],
                     medians[5],
-                    daemon.isEmpty() ? "-" : Daemon.residentMebibytes(daemon.get()));
+                    daemon.isEmpty() ? "-" : ProcessUsage.residentMebibytes(daemon.get()),
+                    daemon.isEmpty()
+                            ? "-"
+                            : ProcessUsage.residentMebibytesOfChildren(daemon.get()));
         }
         boolean isFlat = !growth.isLimited();
         for (int i = 0; i < ATTEMPTS && !isFlat; i++) { // other programs may disturb one

@@ -1,5 +1,6 @@
 package org.jpmxcfs.bench.mount;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Option;
         })
 public final class WritesBenchmark implements Callable<Integer> {
     private static final double SECONDS_A_DAY = 86_400;
+    private static final long FIRST_START_SECONDS = 20;
 
     @Option(
             names = "--disk",
@@ -48,6 +50,12 @@ public final class WritesBenchmark implements Callable<Integer> {
             names = "--rest",
             description = "Seconds without changes after them that count, too (default: 0).")
     private int restSeconds;
+
+    @Option(
+            names = "--first-start",
+            description =
+                    "Count from 20 s after the first start. That includes what is written only once: the view of the history, and the first status files.")
+    private boolean isFirstStart;
 
     @Option(
             names = "--sync-window",
@@ -86,6 +94,10 @@ public final class WritesBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        // Each writeback also writes the pages that a sync of the journal leaves out.
+        table.line(
+                "vm.dirty_expire_centisecs is %s; the kernel's default is 3000",
+                Files.readAllLines(Path.of("/proc/sys/vm/dirty_expire_centisecs")).get(0));
         table.line(
                 "%-12s %-14s %8s %12s %12s %12s",
                 "disk", "load", "changes", "device B", "B a change", "MB a day");
@@ -138,14 +150,21 @@ public final class WritesBenchmark implements Callable<Integer> {
 
     private void measure(String name, Path point, BlockDevice disk) throws Exception {
         ReplacedFiles files = new ReplacedFiles(point);
-        files.createStatusFiles();
-        disk.awaitQuiet(5L * sampleSeconds); // a sample of some seconds is rough in any case
+        if (isFirstStart) {
+            TimeUnit.SECONDS.sleep(FIRST_START_SECONDS);
+        } else {
+            files.createStatusFiles();
+            disk.awaitQuiet(5L * sampleSeconds); // a sample of some seconds is rough in any case
+        }
         print(
                 name,
-                "idle cluster",
-                sampleSeconds,
+                isFirstStart ? "first minutes" : "idle cluster",
+                isFirstStart ? 0 : sampleSeconds,
                 disk,
                 () -> {
+                    if (isFirstStart) {
+                        files.createStatusFiles();
+                    }
                     int changes = files.idleCluster(sampleSeconds);
                     TimeUnit.SECONDS.sleep(restSeconds);
                     return changes;

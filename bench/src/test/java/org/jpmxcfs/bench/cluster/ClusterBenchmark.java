@@ -3,11 +3,12 @@ package org.jpmxcfs.bench.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jpmxcfs.fuse.it.CommandRun;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Comparison;
 import org.jpmxcfs.fuse.it.cluster.Latencies;
@@ -15,6 +16,7 @@ import org.jpmxcfs.fuse.it.cluster.Load;
 import org.jpmxcfs.fuse.it.cluster.Member;
 import org.jpmxcfs.fuse.it.cluster.Writes;
 import org.jpmxcfs.fuse.it.corosync.MixedCluster;
+import org.jpmxcfs.fuse.testing.CommandRun;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +24,8 @@ import picocli.CommandLine.Option;
 /**
  * What a user of the mount feels in a cluster of three daemons on one machine; {@code bench/run
  * cluster} starts it. Where {@code JPMXCFS_PEER} names the program of pmxcfs, three daemons of it
- * in a Corosync cluster of their own take turns with them, hundreds of calls each.
+ * in a Corosync cluster of their own take turns with them. A percentile is taken within a round;
+ * the median of the rounds is printed.
  */
 @Command(
         name = "cluster",
@@ -39,8 +42,14 @@ public final class ClusterBenchmark implements Callable<Integer> {
     @Option(
             names = "--count",
             defaultValue = "2000",
-            description = "Operations of each cheap kind (default: ${DEFAULT-VALUE}).")
+            description = "Operations of each cheap kind in a round (default: ${DEFAULT-VALUE}).")
     private int count;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "5",
+            description = "Rounds of each cheap kind (default: ${DEFAULT-VALUE}).")
+    private int rounds;
 
     @Option(
             names = "--warm-up",
@@ -90,9 +99,10 @@ public final class ClusterBenchmark implements Callable<Integer> {
             System.err.println("cluster benchmark: warm-up");
             warmUp(leader);
             warmUp(follower);
+            System.out.printf("%-42s %21s %21s %15s%n", "", "jpmxcfs", "pmxcfs", "to pmxcfs");
             System.out.printf(
-                    "%-42s %10s %10s %10s %10s %7s%n",
-                    "", "p50", "p99", "pmxcfs p50", "p99", "ratio");
+                    "%-42s %10s %10s %10s %10s %7s %7s%n",
+                    "operation", "p50", "p99", "p50", "p99", "p50", "p99");
             measure("on the leader", leader);
             measure("on a follower", follower);
             measureLarge("on the leader", leader);
@@ -115,16 +125,18 @@ public final class ClusterBenchmark implements Callable<Integer> {
         if (peers != null) {
             Files.createDirectory(peers.path(directory));
         }
-        print("create + write 512 B " + where + ", µs", 1, count, member, Writes::create);
+        print("create + write 512 B " + where + ", µs", 1, rounds, count, member, Writes::create);
         print(
                 "overwrite 512 B " + where + ", µs",
                 1,
+                rounds,
                 count,
                 member,
                 (d, i) -> Writes.overwrite(d.resolve("f0")));
         print(
                 "500 KB in 512 B writes " + where + ", ms",
                 MILLIS,
+                1,
                 3,
                 member,
                 (d, i) -> Writes.writeSmall(d.resolve("f1")));
@@ -140,6 +152,7 @@ public final class ClusterBenchmark implements Callable<Integer> {
         print(
                 "1 MiB in one write " + where + ", ms",
                 MILLIS,
+                1,
                 FEW,
                 member,
                 (d, i) -> Writes.replace(d.resolve("f2"), large));
@@ -163,38 +176,63 @@ public final class ClusterBenchmark implements Callable<Integer> {
             load.stop();
             load.verify();
         }
-        print("kill -9 of the leader to next write, ms", MILLIS, Latencies.of(gaps));
-        System.out.println();
+        print(
+                "kill -9 of the leader to next write, ms",
+                MILLIS,
+                List.of(Latencies.of(gaps)),
+                List.of());
     }
 
     private void print(
-            String what, double microsOfUnit, int times, Member member, Comparison.Work work)
+            String what,
+            double microsOfUnit,
+            int roundCount,
+            int times,
+            Member member,
+            Comparison.Work work)
             throws IOException {
-        Path own = member.path(directory(member));
-        if (peers == null) {
-            print(what, microsOfUnit, Latencies.of(times, i -> work.run(own, i)));
-        } else {
-            Path beside = peers.path(directory(member));
-            Comparison found = Comparison.inBlocks(times, own, beside, work);
-            double other = found.other().micros(0.5);
-            print(what, microsOfUnit, found.own());
+        Path directory = member.path(directory(member));
+        List<Latencies> own = new ArrayList<>();
+        List<Latencies> other = new ArrayList<>();
+        for (int round = 0; round < roundCount; round++) {
+            int first = round * times;
+            Comparison.Work numbered = (d, i) -> work.run(d, first + i);
+            if (peers == null) {
+                own.add(Latencies.of(times, i -> numbered.run(directory, i)));
+            } else {
+                Path beside = peers.path(directory(member));
+                Comparison found = Comparison.inLongTurns(times, directory, beside, numbered);
+                own.add(found.own());
+                other.add(found.other());
+            }
+        }
+        print(what, microsOfUnit, own, other);
+    }
+
+    private static void print(
+            String what, double microsOfUnit, List<Latencies> own, List<Latencies> other) {
+        double p50 = medianMicros(own, 0.5) / microsOfUnit;
+        double p99 = medianMicros(own, 0.99) / microsOfUnit;
+        System.out.printf(Locale.ROOT, "%-42s %10.1f %10.1f", what, p50, p99);
+        if (!other.isEmpty()) {
+            double otherP50 = medianMicros(other, 0.5) / microsOfUnit;
+            double otherP99 = medianMicros(other, 0.99) / microsOfUnit;
             System.out.printf(
                     Locale.ROOT,
-                    " %10.1f %10.1f %7.2f",
-                    other / microsOfUnit,
-                    found.other().micros(0.99) / microsOfUnit,
-                    found.own().micros(0.5) / other);
+                    " %10.1f %10.1f %7.2f %7.2f",
+                    otherP50,
+                    otherP99,
+                    p50 / otherP50,
+                    p99 / otherP99);
         }
         System.out.println();
     }
 
-    private static void print(String what, double microsOfUnit, Latencies found) {
-        System.out.printf(
-                Locale.ROOT,
-                "%-42s %10.1f %10.1f",
-                what,
-                found.micros(0.5) / microsOfUnit,
-                found.micros(0.99) / microsOfUnit);
+    /** The median over the rounds of one percentile, given as a share from 0 to 1. */
+    private static double medianMicros(List<Latencies> rounds, double share) {
+        double[] sorted =
+                rounds.stream().mapToDouble(round -> round.micros(share)).sorted().toArray();
+        return sorted[sorted.length / 2];
     }
 
     private void printEnvironment() throws IOException {
@@ -204,13 +242,14 @@ public final class ClusterBenchmark implements Callable<Integer> {
                         .matcher(Files.readString(Path.of("/proc/cpuinfo")));
         System.out.printf(
                 "three daemons in network namespaces, one writer; commit %s, %d processors (%s), Linux %s,"
-                        + " Java %s, durability %s, %d operations of a cheap kind%n",
+                        + " Java %s, durability %s, %d rounds of %d operations of a cheap kind%n",
                 commit.status() == 0 ? commit.out().strip() : "unknown",
                 Runtime.getRuntime().availableProcessors(),
                 model.find() ? model.group(1).strip() : "unknown",
                 System.getProperty("os.version"),
                 System.getProperty("java.version"),
                 durability,
+                rounds,
                 count);
     }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "idle",
         description = {
-            "Measure processor time and wake-ups of three daemons without clients.",
+            "Measure processor time and wake-ups of three daemons without clients, with their history processes.",
             "Beside them three of pmxcfs, whose program JPMXCFS_PEER names."
         },
         mixinStandardHelpOptions = true,
@@ -83,6 +83,9 @@ public final class IdleBenchmark implements Callable<Integer> {
             Map<String, Use> ofNode = new HashMap<>();
             for (ProcessHandle process : node.getValue()) {
                 ofNode.putAll(uses(process));
+                for (ProcessHandle child : process.children().toList()) { // the history process
+                    ofNode.putAll(uses(child));
+                }
             }
             uses.put(node.getKey(), ofNode);
         }

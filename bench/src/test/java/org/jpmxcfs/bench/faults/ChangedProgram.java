@@ -83,7 +83,7 @@ final class ChangedProgram extends ClassLoader {
     private static String source(Class<?> type) {
         String file = "src/main/java/" + type.getName().replace('.', '/') + ".java";
         Path root = Files.isDirectory(Path.of("bench")) ? Path.of(".") : Path.of("..");
-        try (Stream<Path> modules = Files.list(root)) {
+        try (Stream<Path> modules = Files.walk(root, 2)) {
             Path found =
                     modules.map(module -> module.resolve(file))
                             .filter(Files::exists)

@@ -3,6 +3,7 @@ package org.jpmxcfs.bench.fuzz;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jpmxcfs.fuse.backup.ArchiveTarget;
+import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorReportTarget;
 import org.jpmxcfs.fuse.control.SocketTarget;
 import org.jpmxcfs.fuse.mount.kernel.FuseTarget;
 import org.jpmxcfs.fuse.proxmox.CheckTarget;
@@ -29,7 +30,8 @@ enum Parser {
     OBJECTS,
     CHECK,
     COROSYNC_CONF,
-    SOCKET;
+    SOCKET,
+    AUTHORS;
 
     /** Its target, which may fill and empty a directory. */
     FuzzTarget newTarget(Path scratch) throws Exception {
@@ -46,6 +48,7 @@ enum Parser {
             case CHECK -> new CheckTarget();
             case COROSYNC_CONF -> new CorosyncConfTarget();
             case SOCKET -> new SocketTarget();
+            case AUTHORS -> new AuthorReportTarget();
         };
     }
 

@@ -9,6 +9,9 @@ import java.lang.management.ManagementFactory;
  * and an interrupt closes its files, so long loops call {@link #check}. Memory has two limits: what
  * the thread allocates, garbage included, bounds the pauses of the collector; the growth of the
  * heap keeps the process from running out of it.
+ *
+ * <p>It serves programs that embed the libraries, whose loops check it. jpmxcfs sets no budget: it
+ * reads the history in a process of its own.
  */
 public final class WorkBudget implements AutoCloseable {
     private static final ThreadLocal<WorkBudget> CURRENT = new ThreadLocal<>();

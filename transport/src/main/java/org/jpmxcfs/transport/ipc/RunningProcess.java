@@ -1,9 +1,11 @@
 package org.jpmxcfs.transport.ipc;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -18,19 +20,27 @@ public final class RunningProcess {
 
     /** Whether any thread of the process with this id runs, or waits for something. */
     public static boolean isThere(long pid) {
+        return hasThread(pid, state -> state != 'Z' && state != 'X');
+    }
+
+    /** Whether any of its threads is on a processor, waits for one, or waits for a disk. */
+    public static boolean isBusy(long pid) {
+        return hasThread(pid, state -> state == 'R' || state == 'D');
+    }
+
+    private static boolean hasThread(long pid, IntPredicate state) {
         try (Stream<Path> threads = Files.list(PROCESSES.resolve(pid + "/task"))) {
-            return threads.anyMatch(RunningProcess::isRunning);
-        } catch (IOException gone) {
+            return threads.anyMatch(thread -> isIn(thread, state));
+        } catch (IOException | UncheckedIOException gone) {
             return false;
         }
     }
 
     // The state is the first word behind the name in parentheses.
-    private static boolean isRunning(Path thread) {
+    private static boolean isIn(Path thread, IntPredicate state) {
         try {
             String line = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
-            char state = line.charAt(line.lastIndexOf(')') + 2);
-            return state != 'Z' && state != 'X';
+            return state.test(line.charAt(line.lastIndexOf(')') + 2));
         } catch (IOException gone) {
             return false;
         }

@@ -40,4 +40,14 @@ public final class ConfigVersion {
         Matcher setting = SETTING.matcher(Names.ofBytes(content));
         return Names.toBytes(setting.replaceAll(found -> found.group(1) + number));
     }
+
+    /**
+     * Whether two contents of the file at a path are the same, apart from the number of a
+     * corosync.conf. Null stands for no file.
+     */
+    public static boolean isSameFile(String path, byte[] one, byte[] other) {
+        return path.equals(CorosyncConf.PATH) && one != null && other != null
+                ? isSameBesides(one, other)
+                : Arrays.equals(one, other);
+    }
 }

@@ -155,9 +155,10 @@ public final class TreeIndex {
         return of(root, rest);
     }
 
+    /** This index with a row added or replaced. */
     public TreeIndex with(WireRow row, WireRow root) {
         SortedMap<Long, byte[]> next = digests();
-        next.replace(row.inode(), row.digest());
+        next.put(row.inode(), row.digest());
         return of(root, next);
     }
 

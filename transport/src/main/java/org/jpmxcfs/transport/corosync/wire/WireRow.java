@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.Sha256;
 
 /**
@@ -98,5 +99,11 @@ public record WireRow(
         ByteBuffer out = ByteBuffer.allocate(29 + nameBytes.length).order(ByteOrder.LITTLE_ENDIAN);
         out.putLong(version).putInt(writer).putInt((int) mtime).putInt(size).put(type);
         return out.putLong(parent).put(nameBytes).array();
+    }
+
+    /** This row as a part of a transfer in the journal. */
+    public Transfer.Row toTransfer() {
+        return new Transfer.Row(
+                inode, parent, version, writer, mtime, type == DIRECTORY, name, data);
     }
 }

@@ -1,0 +1,162 @@
+package org.jpmxcfs.bench.mount;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.bench.Scratch;
+import org.jpmxcfs.bench.Table;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Measures how the cost of each command grows with the size of the cluster. */
+@Command(
+        name = "growth",
+        description = {
+            "Measure processor time and memory of the commands, with more and more guests.",
+            "Each size has twice as many changes as guests."
+        },
+        mixinStandardHelpOptions = true,
+        footer = {"", "Example:", "  bench/run growth 1000 10000"})
+public final class GrowthBenchmark implements Callable<Integer> {
+    private static final long SAMPLE_MILLIS = 20;
+    private static final String GUEST = Integer.toString(SampleCluster.FIRST_GUEST + 1);
+
+    @Parameters(
+            paramLabel = "GUESTS",
+            arity = "0..*",
+            description = "Numbers of guests, 10 to 50000 (default: 1000 10000).")
+    private List<Integer> counts = List.of(1_000, 10_000);
+
+    @Mixin private BuiltProgram program;
+    @Mixin private Table table;
+
+    /** The cells of each row, one for each number of guests. */
+    private final Map<String, List<String>> rows = new LinkedHashMap<>();
+
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new GrowthBenchmark()).execute(args));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        for (int count : counts) {
+            System.err.printf("measuring %d guests%n", count);
+            addCell("guests", Integer.toString(count));
+            try (Scratch scratch = Scratch.make("growth")) {
+                measure(scratch.directory(), count);
+            }
+        }
+        table.line(
+                "Processor seconds of all processes; peak MiB of daemon + its children + command");
+        rows.forEach((name, cells) -> table.line("%-28s%s", name, String.join("", cells)));
+        return 0;
+    }
+
+    private void measure(Path place, int count) throws IOException, InterruptedException {
+        SampleCluster cluster = new SampleCluster(place.resolve("mount"), count);
+        try (Daemon daemon = program.start(place, List.of())) {
+            cluster.create();
+            cluster.change(2 * count);
+            Node node = new Node(place, daemon);
+            node.run("history", "-n", "1", node.data);
+            addCell("writes, and the view's build", seconds(ProcessUsage.time(daemon.process())));
+        }
+        try (Daemon daemon = program.start(place, List.of())) {
+            measureCommands(new Node(place, daemon), cluster);
+        }
+        addCell("the view's size, MiB", Long.toString(viewBytes(place) >> 20));
+    }
+
+    private void measureCommands(Node node, SampleCluster cluster)
+            throws IOException, InterruptedException {
+        String mount = node.daemon.mountPoint().toString();
+        node.measure("first history after a start", "history", "-n", "1", node.data);
+        node.measure("history -n 50", "history", "-n", "50", node.data);
+        node.measure("history of a guest", "history", GUEST, node.data);
+        node.measure("history --search", "history", "--search=absent", node.data);
+        node.measure("blame of a guest", "blame", GUEST, node.data);
+        node.measure("blame user.cfg", "blame", "user.cfg", node.data);
+        node.measure("blame firewall/cluster.fw", "blame", "firewall/cluster.fw", node.data);
+        node.measure("diff of a guest", "diff", GUEST, node.data);
+        node.measure("show of a guest", "show", GUEST, "--at=now", node.data);
+        node.measure("query", "query", "SELECT count(*) FROM guests", node.data);
+        node.measure("first health", "health", mount);
+        cluster.changeGuest(1);
+        String change = Long.toString(node.daemon.appliedIndex());
+        node.measure("health after a change", "health", mount);
+        node.measure("check", "check", mount);
+        node.measure("undo of one setting", "undo", change, "--yes", "--mount=" + mount);
+    }
+
+    private static long viewBytes(Path place) throws IOException {
+        return Files.size(new DataDirectory(place.resolve("data")).view());
+    }
+
+    private static String seconds(Duration time) {
+        return String.format(Locale.ROOT, "%.2f s", time.toMillis() / 1e3);
+    }
+
+    private void addCell(String row, String text) {
+        rows.computeIfAbsent(row, name -> new ArrayList<>()).add("%28s".formatted(text));
+    }
+
+    /** Runs commands beside one daemon. */
+    private final class Node {
+        private final Daemon daemon;
+        private final Path output;
+        private final String data;
+
+        Node(Path place, Daemon daemon) {
+            this.daemon = daemon;
+            output = place.resolve("output");
+            data = "--data-dir=" + place.resolve("data");
+        }
+
+        void measure(String row, String... words) throws IOException, InterruptedException {
+            Process process = daemon.process();
+            ProcessUsage.resetPeaks(process);
+            Duration before = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
+            long commandPeak = run(words);
+            Duration after = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
+            long childrenPeak = process.descendants().mapToLong(ProcessUsage::peakMebibytes).sum();
+            addCell(
+                    row,
+                    "%s %4d + %3d + %3d"
+                            .formatted(
+                                    seconds(after.minus(before)),
+                                    ProcessUsage.peakMebibytes(process.toHandle()),
+                                    childrenPeak,
+                                    commandPeak));
+        }
+
+        /** Runs a command to its end, and returns its peak of resident memory in MiB. */
+        long run(String... words) throws IOException, InterruptedException {
+            List<String> command = new ArrayList<>(List.of(program.launcher()));
+            command.addAll(List.of(words));
+            Process process =
+                    new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(output.toFile())
+                            .start();
+            long peak = 0;
+            while (!process.waitFor(SAMPLE_MILLIS, TimeUnit.MILLISECONDS)) {
+                peak = Math.max(peak, ProcessUsage.peakMebibytes(process.toHandle()));
+            }
+            if (process.exitValue() != 0) {
+                throw new IOException(command + " has failed: " + Files.readString(output));
+            }
+            return peak;
+        }
+    }
+}

@@ -1,0 +1,318 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+import org.jpmxcfs.fuse.audit.KnownHashes;
+import org.jpmxcfs.fuse.audit.KnownHashes.Known;
+import org.jpmxcfs.fuse.cli.options.DataDirOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.data.BootId;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.audit.ChainBeginning;
+import org.jpmxcfs.log.audit.ChainCheck;
+import org.jpmxcfs.log.audit.ChainHead;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.Damage;
+import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "audit",
+        description = "Check that the history is as it was written.",
+        subcommands = AuditCommand.Verify.class,
+        footer = "  jpmxcfs audit verify")
+public final class AuditCommand {
+    @Command(
+            name = "verify",
+            description = {
+                "Compare each entry of the journal with the chain of hashes; exit status"
+                        + " 1 at the first mismatch.",
+                "Other nodes remember the newest hash of this one. Whoever is root here can change"
+                        + " what they have told it, so compare copies of the data directories of"
+                        + " several nodes elsewhere for a proof."
+            },
+            footer = {
+                "  jpmxcfs audit verify",
+                "  jpmxcfs audit verify /audit/pve1 /audit/pve2 /audit/pve3"
+            })
+    static final class Verify extends PrintingCommand {
+        @Parameters(
+                paramLabel = "DIR",
+                description =
+                        "Copies of data directories to check instead, which are also compared with"
+                                + " each other.")
+        private List<Path> directories = List.of();
+
+        @Option(
+                names = "--known",
+                paramLabel = "INDEX:HASH",
+                description =
+                        "Compare with a hash that was kept elsewhere, such as on a log server; may be"
+                                + " repeated.")
+        private List<String> noted = List.of();
+
+        @Mixin private NodeDirOption dataDir;
+        @Mixin private JsonOption json;
+
+        @Override
+        protected void run() throws IOException {
+            List<DataDirectory> all = new ArrayList<>();
+            for (Path directory : directories) {
+                all.add(new DataDirectory(directory.toAbsolutePath().normalize()));
+            }
+            if (all.isEmpty()) {
+                all.add(dataDir.find());
+            }
+            List<Known> known = new ArrayList<>();
+            for (DataDirectory data : all) {
+                DataDirOption.requireJournal(data);
+                known.addAll(KnownHashes.of(data).all());
+            }
+            String fault = null;
+            for (DataDirectory data : all) {
+                Optional<String> found = verify(data, known);
+                fault = fault == null ? found.orElse(null) : fault;
+            }
+            if (fault != null) {
+                throw new UserException(fault);
+            }
+        }
+
+        /** Checks a data directory and prints the result. Returns the first fault. */
+        private Optional<String> verify(DataDirectory data, List<Known> known) throws IOException {
+            ChainCheck.Result result = check(data, known);
+            if (result.fault().isPresent()) {
+                // A content may have been removed meanwhile.
+                result = check(data, known);
+            }
+            Optional<String> fault = result.fault();
+            if (fault.isEmpty()) {
+                // This also reads what is no entry: votes, and marks of the writer.
+                fault =
+                        ChronicleJournal.summarize(JournalConfig.of(data.journal(), BootId.read()))
+                                .damage()
+                                .map(Damage::sentence);
+            }
+            Answer answer = answer(data, result, fault, known);
+            if (json.isWanted()) {
+                out.println(StatusJson.tree(answer));
+            } else {
+                printVerdict(answer);
+                explain(result, answer);
+            }
+            out.flush(); // before the error
+            return fault.map(line -> data + ": " + line);
+        }
+
+        private ChainCheck.Result check(DataDirectory data, List<Known> known) throws IOException {
+            try (ChainCheck check = new ChainCheck(data.journal());
+                    ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal());
+                    ProgressLine progress = ProgressLine.on(err, "checking the journal")) {
+                EntrySource entries = OpenPast.finalEntries(journal, data);
+                long count = entries.lastIndex() - entries.firstIndex() + 1;
+                long dropped = DatabasePosition.indexOf(data.base());
+                List<ChainHead> heads = new ArrayList<>(known.stream().map(Known::head).toList());
+                for (String text : noted) {
+                    heads.add(head(text, journal));
+                }
+                return check.run(
+                        journal.id(),
+                        entries,
+                        dropped,
+                        heads,
+                        done -> progress.advance(done, count));
+            }
+        }
+
+        private ChainHead head(String text, ReadOnlyJournal journal) {
+            if (!text.matches("\\d{1,18}:[0-9a-f]{64}")) {
+                throw misuse(
+                        "--known: '" + text + "' is not INDEX:HASH, as this command prints it");
+            }
+            return new ChainHead(journal.id(), indexOf(text), text.split(":")[1]);
+        }
+
+        private static long indexOf(String noted) {
+            return Long.parseLong(noted.split(":")[0]);
+        }
+
+        /**
+         * The earlier journals of the same node that other nodes remember. A new one begins when
+         * the node joins a cluster, and after the old one was deleted.
+         */
+        private static List<String> earlierJournals(ChainCheck.Result result, List<Known> known) {
+            Optional<UUID> journal = result.head().map(ChainHead::journal);
+            Set<String> names = new HashSet<>();
+            Map<UUID, Known> newest = new HashMap<>();
+            for (Known reported : known) {
+                if (journal.filter(reported.head().journal()::equals).isPresent()) {
+                    names.add(reported.of());
+                } else {
+                    newest.merge(
+                            reported.head().journal(),
+                            reported,
+                            BinaryOperator.maxBy(Comparator.comparingLong(Known::timeMillis)));
+                }
+            }
+            return newest.values().stream()
+                    .filter(reported -> names.contains(reported.of()))
+                    .sorted(Comparator.comparingLong(Known::timeMillis))
+                    .map(Verify::earlierJournal)
+                    .toList();
+        }
+
+        private static String earlierJournal(Known last) {
+            String time = Facts.timeOfMillis(last.timeMillis());
+            return "%s had another journal, which %s last heard of at entry %d on %s; the system log says why a new one began"
+                    .formatted(last.of(), last.by(), last.head().index(), time);
+        }
+
+        /** The other nodes that know a hash of this journal which fits. */
+        private static List<String> witnesses(ChainCheck.Result result, List<Known> known) {
+            Optional<UUID> journal = result.head().map(ChainHead::journal);
+            return known.stream()
+                    .filter(
+                            reported ->
+                                    journal.filter(reported.head().journal()::equals).isPresent()
+                                            && reported.head().index() >= result.firstIndex()
+                                            && reported.head().index() <= result.knownIndex())
+                    .map(Known::by)
+                    .distinct()
+                    .toList();
+        }
+
+        @JsonInclude
+        private record Answer(
+                String directory,
+                boolean intact,
+                String fault,
+                long firstIndex,
+                long lastIndex,
+                long newerEntries,
+                long removedContents,
+                long knownElsewhereIndex,
+                Long replacedStateIndex,
+                Long beforeChainIndex,
+                @JsonInclude(JsonInclude.Include.NON_NULL) String journalId,
+                @JsonInclude(JsonInclude.Include.NON_NULL) Long hashIndex,
+                @JsonInclude(JsonInclude.Include.NON_NULL) String hash,
+                List<String> nodesThatAgree,
+                List<String> earlierJournals,
+                List<Long> knownTooOld) {}
+
+        private Answer answer(
+                DataDirectory data,
+                ChainCheck.Result result,
+                Optional<String> fault,
+                List<Known> known) {
+            long first = result.firstIndex();
+            Optional<ChainHead> head = result.head();
+            return new Answer(
+                    data.toString(),
+                    fault.isEmpty(),
+                    fault.orElse(null),
+                    first,
+                    result.lastIndex(),
+                    result.newerCount(),
+                    result.removedCount(),
+                    result.knownIndex(),
+                    result.replacedIndex().orElse(null),
+                    result.beginning().map(ChainBeginning::lastIndex).orElse(null),
+                    head.map(newest -> newest.journal().toString()).orElse(null),
+                    head.map(ChainHead::index).orElse(null),
+                    head.map(ChainHead::hash).orElse(null),
+                    witnesses(result, known),
+                    earlierJournals(result, known),
+                    noted.stream().map(Verify::indexOf).filter(index -> index < first).toList());
+        }
+
+        private void printVerdict(Answer answer) {
+            if (!answer.intact) {
+                // The error at the end names only the first fault of all directories.
+                String reason = directories.size() > 1 ? ": " + answer.fault : "";
+                out.printf("%s: the verification FAILED%s%n", answer.directory, reason);
+            } else if (answer.lastIndex < answer.firstIndex) {
+                out.printf("%s: the chain has no entries yet%n", answer.directory);
+            } else {
+                out.printf(
+                        "%s: the history is intact, entries %d to %d%n",
+                        answer.directory, answer.firstIndex, answer.lastIndex);
+            }
+            if (answer.newerEntries > 0) {
+                out.printf(
+                        "Not in the chain yet: %s.%n",
+                        Plural.of(answer.newerEntries, "newer entry"));
+            }
+            if (answer.removedContents > 0) {
+                out.printf(
+                        "Redacted: the content of %s.%n",
+                        Plural.of(answer.removedContents, "entry"));
+            }
+            if (answer.replacedStateIndex != null) {
+                out.printf(
+                        "This node took over the state of another one, up to entry %d: check there that it did join again.%n",
+                        answer.replacedStateIndex);
+            }
+            answer.earlierJournals.forEach(line -> out.println(line + "."));
+            for (long index : answer.knownTooOld) {
+                out.printf(
+                        "--known: entry %d is older than the history, and was not compared.%n",
+                        index);
+            }
+        }
+
+        private void explain(ChainCheck.Result result, Answer answer) {
+            if (answer.intact && answer.lastIndex >= answer.firstIndex) {
+                ChainBeginning begun = result.beginning().orElse(null);
+                out.println(
+                        begun == null
+                                ? "The entries have not changed since they came into the chain; an earlier version began it."
+                                : "Entries after %d are as they were written, those up to it as they were when the chain began, %s."
+                                        .formatted(
+                                                begun.lastIndex(),
+                                                Facts.timeOfMillis(begun.timeMillis())));
+            }
+            if (answer.intact && answer.knownElsewhereIndex == 0) {
+                out.println(
+                        "Nothing elsewhere confirms that: root on this machine could have rewritten"
+                                + " the whole history and its chain.");
+            }
+            if (answer.knownElsewhereIndex > 0) {
+                String nodes = String.join(", ", answer.nodesThatAgree);
+                out.printf(
+                        "A hash kept elsewhere confirms the entries up to %d%s.%n",
+                        answer.knownElsewhereIndex, nodes.isEmpty() ? "" : " (" + nodes + ")");
+            }
+            if (answer.hash != null) {
+                out.printf(
+                        "To be kept elsewhere, for --known: %d:%s%n",
+                        answer.hashIndex, answer.hash);
+            }
+        }
+    }
+}

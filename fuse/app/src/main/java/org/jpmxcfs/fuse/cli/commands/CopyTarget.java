@@ -1,0 +1,32 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jpmxcfs.fuse.cli.options.OutputFile;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.materializer.history.ProgressListener;
+
+/**
+ * The directory or database to which {@code --into} writes a past version.
+ *
+ * @param treePath the path in the tree that is copied; empty for the whole tree
+ */
+record CopyTarget(Path location, String treePath, boolean isDatabase) {
+    /** Checks the location. Only the whole tree can become a database. */
+    static CopyTarget of(Path into, String treePath) throws IOException {
+        boolean isDatabase =
+                treePath.isEmpty() && into.toString().endsWith(".db") && !Files.isDirectory(into);
+        Path location = isDatabase ? OutputFile.ofDatabase(into) : OutputFile.outside(into);
+        return new CopyTarget(location, treePath, isDatabase);
+    }
+
+    OpenPast.Copied write(OpenPast past, Moment moment, ProgressListener progress)
+            throws IOException {
+        return isDatabase
+                ? new OpenPast.Copied(past.writeTo(location, moment, progress), List.of())
+                : past.exportTo(location, treePath, moment, progress);
+    }
+}

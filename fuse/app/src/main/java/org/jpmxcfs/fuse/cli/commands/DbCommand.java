@@ -1,0 +1,438 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jpmxcfs.fuse.backup.ReadableDatabase;
+import org.jpmxcfs.fuse.cli.options.DataDirOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.NodeNameOption;
+import org.jpmxcfs.fuse.cli.options.OutputFile;
+import org.jpmxcfs.fuse.cli.text.CommandGroup;
+import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.data.Recovery;
+import org.jpmxcfs.fuse.data.StartDecision;
+import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.DatabaseRebuild;
+import org.jpmxcfs.materializer.sqlite.Backups;
+import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
+import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
+import org.jpmxcfs.materializer.sqlite.Finding;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "db",
+        description = "Copy, replace, edit or check the database config.db.",
+        footer = "  jpmxcfs db export /root/config.db")
+public final class DbCommand extends CommandGroup {
+    private static final long NEWEST = -1;
+
+    /** A file that was written; {@code index} is null where its last entry is not known. */
+    private record Written(String file, Long index, long fileBytes) {}
+
+    /** An import, with the names under which the former database and journal were kept. */
+    private record Imported(String database, String source, List<String> kept) {}
+
+    @Command(
+            name = "backup",
+            hidden = true,
+            description = {
+                "Write the whole state to a file, with every change that was"
+                        + " acknowledged before it began.",
+                "An older form of 'jpmxcfs db export'; it fails if the journal is damaged."
+            },
+            footer = "  jpmxcfs db backup /root/config.db")
+    void backup(
+            @Mixin NodeDirOption dataDir,
+            @Parameters(
+                            paramLabel = "FILE",
+                            description = "The new file, mode 0600; an existing one is replaced.")
+                    Path file,
+            @Mixin JsonOption json)
+            throws IOException {
+        Path target = OutputFile.ofDatabase(file);
+        DataDirectory data = dataDir.withDatabase();
+        requireOther(data, target);
+        Long reached = write(data, target, err()).orElse(null);
+        long bytes = Files.size(target);
+        String extent = reached == null ? "" : " up to entry " + reached;
+        json.text().printf("%s: written%s, %s%n", target, extent, Facts.size(bytes));
+        json.print(new Written(target.toString(), reached, bytes));
+    }
+
+    /**
+     * Writes the whole state to a file. Returns the last entry that it holds; empty if the state is
+     * that of a database which another program wrote last.
+     */
+    public static Optional<Long> write(DataDirectory data, Path target, PrintWriter err)
+            throws IOException {
+        if (DataDirLock.isTakenByPmxcfs(data) || isJournalOutdated(data)) {
+            exportDatabase(data, target);
+            return Optional.empty();
+        }
+        return Optional.of(replayJournal(data, target, err));
+    }
+
+    /** Refuses to replace the source, or the database of any daemon that runs. */
+    private static void requireOther(DataDirectory data, Path target) throws IOException {
+        if (Files.exists(target) && Files.isSameFile(target, data.database())) {
+            throw new UserException(target + " is the database itself; name another file");
+        }
+        DataDirectory around = new DataDirectory(target.getParent());
+        if (target.equals(around.database()) && DataDirLock.isTaken(around)) {
+            throw new UserException(
+                    target + " is the database of a running daemon; name another file");
+        }
+    }
+
+    /** Whether the next start would take the database as it is. */
+    private static boolean isJournalOutdated(DataDirectory data) throws IOException {
+        return !Files.isDirectory(data.journal())
+                || (DataDirLock.mountPoint(data).isEmpty()
+                        && !NodeState.isMember(data)
+                        && isOfAnotherProgram(DatabaseOrigin.of(data.database())));
+    }
+
+    private static boolean isOfAnotherProgram(DatabaseOrigin origin) {
+        return origin.kind() == DatabaseOrigin.Kind.PMXCFS
+                || origin.kind() == DatabaseOrigin.Kind.EDITED;
+    }
+
+    private static void exportDatabase(DataDirectory data, Path target) throws IOException {
+        try (ReadableDatabase database = ReadableDatabase.of(data.database())) {
+            Backups.exportTo(database.path(), target);
+        }
+    }
+
+    private static long replayJournal(DataDirectory data, Path target, PrintWriter err)
+            throws IOException {
+        try (ReadOnlyJournal journal =
+                        ReadOnlyJournal.open(DataDirOption.requireJournal(data).journal());
+                ProgressLine progress = ProgressLine.on(err, "reading the journal")) {
+            return new DatabaseRebuild(
+                            OpenPast.finalEntries(journal, data), journal.id(), data.database())
+                    .exportTo(target, NEWEST, progress);
+        }
+    }
+
+    @Command(
+            name = "export",
+            description = {
+                "Write the tree to a database that jpmxcfs and pmxcfs can start from.",
+                "Works while either of them runs, and after a crash. It has every acknowledged"
+                        + " change, unless it warns that the journal is damaged."
+            },
+            footer = "  jpmxcfs db export /root/config.db")
+    void export(
+            @Mixin NodeDirOption dataDir,
+            @Parameters(
+                            paramLabel = "FILE",
+                            description = "The new file, mode 0600; an existing one is replaced.")
+                    Path file,
+            @Mixin JsonOption json)
+            throws IOException {
+        Path target = OutputFile.ofDatabase(file);
+        DataDirectory data = dataDir.withDatabase();
+        requireOther(data, target);
+        if (DataDirLock.isTakenByPmxcfs(data) || !exportWithJournal(data, target)) {
+            exportDatabase(data, target);
+        }
+        long bytes = Files.size(target);
+        json.text().println(target + ": written, " + Facts.size(bytes));
+        json.print(new Written(target.toString(), null, bytes));
+    }
+
+    /**
+     * Exports a node whose database lacks changes that its journal has. Returns false if the
+     * database alone has to do: an export must also work where the journal is damaged.
+     */
+    private boolean exportWithJournal(DataDirectory data, Path target) {
+        try {
+            if (tryFlush(data)
+                    || !ReadOnlyJournal.isIn(data.journal())
+                    || !StoppedNode.isJournalAhead(data, DatabaseOrigin.of(data.database()))) {
+                return false;
+            }
+            replayJournal(data, target, err());
+            return true;
+        } catch (IOException e) {
+            err().println(
+                            "jpmxcfs: the export may lack the newest changes, because the journal cannot be used: %s; see 'jpmxcfs journal verify'"
+                                    .formatted(FailureText.of(e)));
+            return false;
+        }
+    }
+
+    /** Asks a running daemon to update its database; false if there is none, or it fails. */
+    private boolean tryFlush(DataDirectory data) {
+        if (DataDirLock.mountPoint(data).isEmpty()) {
+            return false;
+        }
+        try {
+            LiveMount.flush(data);
+            return true;
+        } catch (UserException failed) {
+            err().println(
+                            "jpmxcfs: the daemon does not update its database, so the export reads the journal; see 'jpmxcfs health'");
+            return false;
+        }
+    }
+
+    @Command(
+            name = "import",
+            description = {
+                "Replace the whole state with a backup, or with the config.db of a Proxmox node.",
+                "Stop the service first. The present database and journal are kept under dated"
+                        + " names.",
+                "With --accept-edits, both stay: what differs becomes the next entries of the journal,"
+                        + " and everything before can be brought back."
+            },
+            footer = {
+                "  jpmxcfs db import /root/config.db",
+                "  jpmxcfs db import --accept-edits /var/lib/pve-cluster/config.db.edited"
+            })
+    void importFrom(
+            @Mixin DataDirOption dataDir,
+            @Parameters(paramLabel = "FILE", description = "The backup; it is not changed.")
+                    Path file,
+            @Option(
+                            names = "--accept-edits",
+                            description =
+                                    "Take rows as they are, whoever wrote them, as one change of the"
+                                            + " present state.")
+                    boolean acceptEdits,
+            @Mixin JsonOption json)
+            throws IOException {
+        Path source = file.toAbsolutePath().normalize();
+        dataDir.locked(
+                data -> {
+                    requireNoMember(data);
+                    List<String> kept = List.of();
+                    if (acceptEdits && ReadOnlyJournal.isIn(data.journal())) {
+                        takeOver(data, source, json.text());
+                    } else {
+                        kept = replace(data, source, acceptEdits, json.text());
+                    }
+                    json.print(new Imported(data.database().toString(), source.toString(), kept));
+                });
+    }
+
+    /** Returns the names under which the former files are kept. */
+    private static List<String> replace(
+            DataDirectory data, Path source, boolean acceptEdits, PrintWriter text)
+            throws IOException {
+        Instant now = Instant.now();
+        List<String> kept = new ArrayList<>();
+        Optional<Path> database = Backups.importFrom(source, data.database(), acceptEdits, now);
+        if (database.isPresent()) {
+            text.println("kept the old database as " + database.get());
+            kept.add(database.get().toString());
+        }
+        // The history in the old journal does not belong to this state.
+        for (Path old : List.of(data.journal(), data.base())) {
+            Optional<Path> copy = DatedCopy.put(old, now);
+            if (copy.isPresent()) {
+                text.println("kept " + old.getFileName() + " as " + copy.get());
+                kept.add(copy.get().toString());
+            }
+        }
+        text.println(data.database() + ": imported from " + source);
+        return kept;
+    }
+
+    @Command(
+            name = "edit",
+            description = {
+                "Open a copy of the database in sqlite3, and take over what was changed in it.",
+                "Stop the service first. The edit is one change of the journal, which can be undone; when"
+                        + " sqlite3 ends with an error, nothing is taken over."
+            },
+            footer = {
+                "  jpmxcfs db edit",
+                "  echo \"DELETE FROM tree WHERE name = 'corosync.conf'\" | jpmxcfs db edit"
+            })
+    void edit(
+            @Mixin DataDirOption dataDir,
+            @Option(
+                            names = "--editor",
+                            paramLabel = "COMMAND",
+                            defaultValue = "sqlite3",
+                            description = "What opens the copy (default: ${DEFAULT-VALUE}).")
+                    String editor)
+            throws IOException {
+        DataDirOption.requireJournal(dataDir.directory());
+        dataDir.locked(data -> edit(data, editor));
+    }
+
+    private void edit(DataDirectory data, String editor) throws IOException {
+        Path copy = data.database().resolveSibling("config.db.editing");
+        try {
+            requireNoMember(data);
+            // Opening and closing the node writes all changes of the journal to the database.
+            StoppedNode.open(data, out()::println).close();
+            Backups.exportTo(data.database(), copy);
+            openEditor(editor, copy);
+            takeOver(data, copy, out());
+        } finally {
+            Backups.discard(copy);
+        }
+    }
+
+    private static void openEditor(String editor, Path copy) throws UserException {
+        int status;
+        try {
+            status = PrintingCommand.run(new ProcessBuilder(editor, copy.toString()).inheritIO());
+        } catch (IOException e) {
+            throw new UserException(
+                    "%s cannot be run; install it ('apt install sqlite3'), or name another program with --editor"
+                            .formatted(editor),
+                    e);
+        }
+        if (status != 0) {
+            throw new UserException(
+                    editor + " ended with status " + status + ": nothing was taken over");
+        }
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Check the database and the tree in it; exit status 1 if it is damaged or missing.",
+                "Without FILE, also say what the next start does with the files that are there."
+            },
+            footer = {"  jpmxcfs db check", "  jpmxcfs db check /root/backup.db"})
+    int check(
+            @Parameters(
+                            paramLabel = "FILE",
+                            arity = "0..1",
+                            description =
+                                    "Another database, such as a backup (default: that of the node).")
+                    Path file,
+            @Option(
+                            names = "--corosync-conf",
+                            paramLabel = "FILE",
+                            defaultValue = "/etc/corosync/corosync.conf",
+                            description =
+                                    "The configuration of Corosync that the next start finds (default:"
+                                            + " ${DEFAULT-VALUE}).")
+                    Path corosyncConf,
+            @Mixin NodeDirOption dataDir,
+            @Mixin JsonOption json)
+            throws IOException {
+        Path database = file == null ? ofNode(dataDir.find()) : existing(file);
+        String nextStart =
+                file == null
+                        ? text(NextStart.of(dataDir.find(), NodeNameOption.ofHost(), corosyncConf))
+                        : null;
+        List<Finding> findings;
+        DatabaseOrigin.Kind origin;
+        try (ReadableDatabase readable = ReadableDatabase.of(database)) {
+            findings =
+                    Files.exists(database)
+                            ? DatabaseCheck.check(readable.path())
+                            : List.of(
+                                    new Finding(Finding.Severity.DAMAGE, database + " is missing"));
+            origin = DatabaseOrigin.of(readable.path()).kind();
+        }
+        boolean isDamaged =
+                findings.stream().anyMatch(one -> one.severity() == Finding.Severity.DAMAGE);
+        List<Found> found = findings.stream().map(Found::of).toList();
+        if (json.isWanted()) {
+            Checked checked = new Checked(database.toString(), !isDamaged, found, nextStart);
+            out().println(StatusJson.tree(checked));
+        } else {
+            found.forEach(one -> out().println(one.severity + ": " + one.text));
+            out().println(database + ": " + verdict(origin, findings, isDamaged));
+            if (nextStart != null) {
+                out().println("next start: " + nextStart);
+            }
+        }
+        return isDamaged ? 1 : 0;
+    }
+
+    private record Checked(
+            String database, boolean intact, List<Found> findings, String nextStart) {}
+
+    private record Found(String severity, String text) {
+        static Found of(Finding finding) {
+            return new Found(finding.severity().name().toLowerCase(Locale.ROOT), finding.text());
+        }
+    }
+
+    private static Path ofNode(DataDirectory data) throws UserException {
+        DataDirOption.requireAllowed(data.database());
+        return Files.isDirectory(data.journal())
+                ? data.database()
+                : DataDirOption.requireDatabase(data).database();
+    }
+
+    private static Path existing(Path file) throws UserException {
+        DataDirOption.requireAllowed(file);
+        if (!Files.isRegularFile(file)) {
+            throw new UserException(file + " is no file; name a database, such as a backup");
+        }
+        return file.toAbsolutePath().normalize();
+    }
+
+    private static String text(StartDecision next) {
+        List<String> sentences = new ArrayList<>(next.warnings());
+        boolean isRefused = next.mode() == StartDecision.Mode.REFUSED;
+        sentences.add(0, (isRefused ? "refused: " : "") + next.summary());
+        return String.join(". ", sentences);
+    }
+
+    private static String verdict(
+            DatabaseOrigin.Kind origin, List<Finding> findings, boolean isDamaged) {
+        return switch (origin) {
+            case MISSING -> "missing";
+            case BAD_ROWS, EDITED -> "not as jpmxcfs wrote it last";
+            default ->
+                    isDamaged
+                            ? "damaged"
+                            : findings.isEmpty() ? "intact" : "usable, with the warnings above";
+        };
+    }
+
+    /** Takes the rows of an edited database, maybe its own, over into a stopped and locked node. */
+    private static void takeOver(DataDirectory data, Path file, PrintWriter text)
+            throws IOException {
+        if (file.equals(data.database())) {
+            Recovery.withDefaults(data, text::println).acceptEdits();
+            return;
+        }
+        try (StoppedNode node = StoppedNode.open(data, text::println)) {
+            node.importDatabase(file).forEach(line -> text.println(file + ": " + line));
+        }
+    }
+
+    private static void requireNoMember(DataDirectory data) throws IOException {
+        if (NodeState.isMember(data)) {
+            throw new UserException(
+                    "%s: this node is a member of a cluster, whose order decides: change files through the mount, or leave the cluster first with 'jpmxcfs cluster leave --to-local'"
+                            .formatted(data));
+        }
+    }
+}

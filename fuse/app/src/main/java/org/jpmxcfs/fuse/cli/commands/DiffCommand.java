@@ -1,0 +1,187 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.text.ChangeOutput;
+import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.Terminal;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.Comparison;
+import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "diff",
+        description = {
+            "Compare two versions of a guest, a file or a directory.",
+            "Without --from: what the newest change of 'jpmxcfs history' did."
+        },
+        footer = {
+            "  jpmxcfs diff storage.cfg",
+            "  jpmxcfs diff --from='yesterday 9:00' --stat",
+            "  jpmxcfs diff 100 --from='yesterday 9:00' --to=-1h"
+        })
+public final class DiffCommand extends PrintingCommand implements ReadingCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "GUEST|PATH",
+            description = NodeHistory.FORMS + " (default: the whole tree).")
+    private String path = "/";
+
+    @Mixin private NodeDirOption dataDir;
+
+    @Option(
+            names = "--from",
+            paramLabel = "CHANGE|TIME",
+            description = "The earlier moment: a change, or " + TimeText.FORMS)
+    private Moment from;
+
+    @Option(
+            names = "--to",
+            paramLabel = "CHANGE|TIME",
+            description = "The later moment (default: now).")
+    private Moment to;
+
+    @Option(
+            names = "--all",
+            description = "Also compare locks, states that services write, and files of editors.")
+    private boolean isAll;
+
+    @Option(names = "--stat", description = "Only show how many lines of each file differ.")
+    private boolean isStat;
+
+    @Option(
+            names = "--with-private",
+            description =
+                    "Show passwords, priv and private keys also on a terminal; a pipe always gets them.")
+    private boolean withPrivate;
+
+    @Mixin private JsonOption json;
+
+    /**
+     * A file for programs. A path and its size are null where the file did not exist.
+     *
+     * @param unified null with {@code --stat}
+     */
+    private record Differing(
+            String pathBefore,
+            String pathAfter,
+            Integer beforeBytes,
+            Integer afterBytes,
+            long added,
+            long removed,
+            String unified) {}
+
+    private Subject subject; // null before it is read
+    private boolean hidesSecrets;
+
+    @Override
+    protected void run() throws IOException {
+        Terminal terminal = Terminal.ofOutput();
+        boolean isScreen = Terminal.isAt(Terminal.OUTPUT);
+        hidesSecrets = isScreen && !withPrivate;
+        List<FileDifference> files = read();
+        if (json.isWanted()) {
+            Comparison.withMigrations(files).stream().map(this::forPrograms).forEach(json::print);
+        } else if (files.isEmpty()) {
+            note("nothing differs");
+        } else if (isStat) {
+            Facts.printTable(
+                    Comparison.withMigrations(files).stream().map(Stat::of).toList(),
+                    out,
+                    "added",
+                    "removed",
+                    "file");
+        } else {
+            files.stream()
+                    .map(this::lines)
+                    .flatMap(List::stream)
+                    // A program such as patch needs each byte.
+                    .map(line -> isScreen ? terminal.diffLine(line) : line)
+                    .forEach(line -> out.print(line + "\n"));
+        }
+    }
+
+    private Differing forPrograms(FileDifference file) {
+        Stat stat = Stat.of(file);
+        return new Differing(
+                file.before() == null ? null : Names.toText(file.pathBefore()),
+                file.after() == null ? null : Names.toText(file.pathAfter()),
+                file.before() == null ? null : file.before().length,
+                file.after() == null ? null : file.after().length,
+                stat.added,
+                stat.removed,
+                isStat
+                        ? null
+                        : lines(file).stream()
+                                .map(line -> line + "\n")
+                                .collect(Collectors.joining()));
+    }
+
+    private List<String> lines(FileDifference file) {
+        return hidesSecrets ? withoutSecrets(file) : file.unified();
+    }
+
+    /** A secret file is shown if it was asked for by its own path. */
+    private List<String> withoutSecrets(FileDifference file) {
+        return file.isSecret() && !TreePaths.isSecret(subject.path())
+                ? List.of(
+                        Printable.path(file.pathAfter())
+                                + " differs (secret; --with-private shows it)")
+                : file.masked().unified();
+    }
+
+    private List<FileDifference> read() throws IOException {
+        TreePath treePath = TreePath.of(path);
+        return NodeHistory.read(
+                dataDir.withJournalOf(treePath),
+                reading(),
+                history -> {
+                    Optional<Moment> end = Optional.ofNullable(to);
+                    subject = history.subject(path, treePath.name(), history.indexAt(end));
+                    Predicate<String> files =
+                            isAll ? any -> true : ChangeFilter.configurationIn(subject.path());
+                    return history.compare(
+                                    subject, Optional.ofNullable(from), end, files, Long.MAX_VALUE)
+                            .files();
+                });
+    }
+
+    private record Stat(String file, long added, long removed) {
+        static Stat of(FileDifference file) {
+            // The first two lines name the file; the only one of a binary file does, too.
+            List<String> changes = file.unified().stream().skip(2).toList();
+            return new Stat(
+                    name(file),
+                    changes.stream().filter(line -> line.startsWith("+")).count(),
+                    changes.stream().filter(line -> line.startsWith("-")).count());
+        }
+
+        private static String name(FileDifference file) {
+            String before = Printable.path(file.pathBefore());
+            String after = Printable.path(file.pathAfter());
+            if (file.before() == null || file.after() == null || before.equals(after)) {
+                return file.after() == null ? before : after;
+            }
+            return ChangeOutput.move(before, after);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
+import org.jpmxcfs.fuse.cli.options.DataDirOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.Terminal;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.files.MountedFiles;
+import org.jpmxcfs.fuse.health.Health;
+import org.jpmxcfs.fuse.health.HealthCheck;
+import org.jpmxcfs.fuse.health.HealthReport;
+import org.jpmxcfs.fuse.health.HealthReport.Level;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "health",
+        description = {
+            "Print one line for monitoring.",
+            "It checks quorum, lag, errors, disk, certificates, clocks and backups.",
+            "Exit status: 0 all is well, 1 warning, 2 critical (also when nothing is mounted),"
+                    + " 3 unknown (this user may not read the status)."
+        },
+        footer = "  jpmxcfs health /etc/pve --json")
+public final class HealthCommand extends PrintingCommand implements ReadingCommand {
+    @Mixin private MountPointOption mountPoint;
+    @Mixin private DataDirOption dataDir;
+    @Mixin private JsonOption json;
+
+    private String activity = ""; // of the daemon, once it has answered
+
+    @Override
+    protected void run() {
+        Health health = health();
+        print(health, json.isWanted(), Terminal.ofOutput(), out);
+        exitStatus = health.level().exitStatus();
+    }
+
+    private Health health() {
+        try {
+            LiveMount mount = LiveMount.at(mountPoint.orOfNode());
+            activity = mount.activity();
+            if (mount.takesRequests()) {
+                return mount.ask(new Request.CheckHealth());
+            }
+            // Another user than root sees less, but needs an answer, too.
+            boolean isOfSystem = mount.point().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
+            return HealthCheck.of(
+                    mount.status(),
+                    isOfSystem,
+                    new MountedFiles(mount.point()),
+                    findings(mount.point()));
+        } catch (UserException failed) {
+            Level level = LiveMount.isDenied(failed) ? Level.UNKNOWN : Level.CRITICAL;
+            return HealthCheck.withoutDaemon(level, failed.getMessage(), dataDir.directory());
+        }
+    }
+
+    private static long findings(Path mountPoint) {
+        try {
+            byte[] json = Files.readAllBytes(mountPoint.resolve(MountPoints.CHECK_FILE));
+            return StatusJson.read(json, Findings.class).count();
+        } catch (IOException unreadable) {
+            // This user may not read it, or a past state or an older daemon has none.
+            return 0;
+        }
+    }
+
+    private void print(Health health, boolean asJson, Terminal terminal, PrintWriter out) {
+        if (asJson) {
+            Facts.printJson(StatusJson.tree(health), out);
+            return;
+        }
+        String reasons =
+                health.reasons().stream()
+                        .map(HealthReport.Finding::text)
+                        .collect(Collectors.joining("; "));
+        String level = health.level().name();
+        String shown =
+                switch (health.level()) {
+                    case OK -> terminal.green(level);
+                    case WARNING, UNKNOWN -> terminal.yellow(level);
+                    case CRITICAL -> terminal.red(level);
+                };
+        String state = reasons.isEmpty() ? activity : activity + "; " + reasons;
+        out.println(shown + ": " + (health.level() == HealthReport.Level.OK ? state : reasons));
+    }
+}

@@ -1,0 +1,325 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.cli.commands.history.ChangeListing;
+import org.jpmxcfs.fuse.cli.commands.history.GitExport;
+import org.jpmxcfs.fuse.cli.commands.history.SupersededListing;
+import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
+import org.jpmxcfs.fuse.cli.options.ChangeOptions;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.text.Pager;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.PathGlob;
+import org.jpmxcfs.fuse.history.SupersededChange;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.git.ExportScope;
+import org.jpmxcfs.fuse.history.git.FastExport;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "history",
+        subcommands = HistoryRedactCommand.class,
+        description = {
+            "Show who changed which setting, and when.",
+            "Oldest change first. A change is one task, API request, command or save, whatever files it touched."
+                    + " The number in front is the one for undo and --at. A guest keeps its history"
+                    + " when it migrates or gets another name. Changes of locks alone, states that"
+                    + " services write, and files that editors leave are shown with --all."
+        },
+        footer = {
+            "  jpmxcfs history --since='yesterday 9:00' --by=anna",
+            "  jpmxcfs history db --setting=memory",
+            "  jpmxcfs history --search=vm-110-disk-1",
+            "  jpmxcfs history storage.cfg -p -n 5",
+            "  jpmxcfs history --superseded",
+            "  jpmxcfs history redact storage.cfg --at=4711"
+        })
+public final class HistoryCommand extends PrintingCommand implements ReadingCommand {
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "GUEST|PATH",
+            description = NodeHistory.FORMS + " (default: the whole tree).")
+    private String path = "/";
+
+    @Mixin private NodeDirOption dataDir;
+
+    @Option(
+            names = "--since",
+            paramLabel = "CHANGE|TIME",
+            description =
+                    "Only changes after this one, or since this time: " + TimeText.FORMS + ".")
+    private Moment since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "CHANGE|TIME",
+            description = "Only changes up to this one, or until this time.")
+    private Moment until;
+
+    @Option(
+            names = "--by",
+            paramLabel = "USER|PROGRAM",
+            description = "Only what this user, or this program, has changed.")
+    private String by;
+
+    @Option(
+            names = "--setting",
+            paramLabel = "NAME",
+            description = "Only changes of this setting; * stands for anything, as in 'net*'.")
+    private String setting;
+
+    @Option(
+            names = "--search",
+            paramLabel = "TEXT",
+            description = "Only changes in which a value with this text came or went.")
+    private String search;
+
+    @Option(
+            names = {"-n", "--lines"},
+            paramLabel = "N",
+            description = "Only the newest N changes.")
+    private Integer count;
+
+    @Option(
+            names = {"-p", "--patch"},
+            description = "Show below each change what it did to the content.")
+    private boolean withPatch;
+
+    @Mixin private ChangeOptions changes;
+
+    @Option(
+            names = "--superseded",
+            description =
+                    "List local changes that were overwritten by another node's state, as when a "
+                            + "cluster merges, and how to restore them.")
+    private boolean ofSuperseded;
+
+    @Option(
+            names = "--fast-export",
+            hidden = true,
+            description = "The commits of 'jpmxcfs pull', as a stream for 'git fast-import'.")
+    private boolean forGit;
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "PATTERN",
+            description = "Leave out files that match, or are below a match; may be repeated.")
+    private List<String> excluded = List.of();
+
+    @Option(
+            names = "--with-private",
+            description =
+                    "With --patch: do not leave out the contents of priv, nodes/*/priv"
+                            + " and private keys, nor secret settings.")
+    private boolean withPrivate;
+
+    @Mixin private JsonOption json;
+
+    @Option(
+            names = "--objects",
+            description =
+                    "With --json: each change with its objects and settings, in place of the steps of"
+                            + " files. --setting and --search imply it.")
+    private boolean isByObjects;
+
+    @Override
+    public boolean onlyReads() {
+        return !forGit;
+    }
+
+    @Override
+    protected void run() throws IOException {
+        if (ofSuperseded) {
+            requireAlone("--superseded", "--json", "--data-dir");
+            listSuperseded();
+        } else if (forGit) {
+            requireAlone(
+                    "--fast-export",
+                    "--since",
+                    "--exclude",
+                    "--with-private",
+                    "--all",
+                    "--data-dir");
+            exportForGit();
+        } else {
+            listChanges();
+        }
+    }
+
+    private void listChanges() throws IOException {
+        warnWithout("--with-private", "--patch");
+        requireBeside("--objects", "--json");
+        if (withPatch && (json.isWanted() || changes.isBySteps(false))) {
+            throw misuse("--patch shows whole changes, to people: leave out --steps and --json");
+        }
+        if (changes.isContradictory()) {
+            throw misuse("choose one of --oneline and --steps");
+        }
+        boolean needsObjects = isByObjects || setting != null || search != null;
+        if (needsObjects && changes.isBySteps(false)) {
+            throw misuse("--steps shows files: leave out --objects, --setting and --search");
+        }
+        TreePath treePath = TreePath.of(path);
+        HistoryService service = NodeHistory.of(dataDir.withJournalOf(treePath));
+        boolean isByFiles = changes.isBySteps(false) || (json.isWanted() && !needsObjects);
+        OptionalInt newest =
+                count == null ? OptionalInt.empty() : OptionalInt.of(Math.max(0, count));
+        try (Pager pager = Pager.on(out);
+                ProgressLine progress = reading()) {
+            boolean hasPrinted =
+                    service.read(
+                            progress,
+                            history -> {
+                                ChangeListing listing =
+                                        new ChangeListing(history, progress, pager.out(), newest);
+                                return isByFiles
+                                        ? printSteps(listing, treePath.name())
+                                        : printChanges(listing, treePath.name());
+                            });
+            progress.clear();
+            if (!hasPrinted && !json.isWanted()) {
+                noteNothing();
+            }
+        }
+    }
+
+    private boolean printChanges(ChangeListing listing, String name) throws IOException {
+        HistoryView view = listing.history().view();
+        listing.progress().clear();
+        Subject subject =
+                view.guests()
+                        .subject(
+                                path,
+                                name,
+                                view.changeAt(
+                                        listing.history().resolve(Optional.ofNullable(until))));
+        if (subject instanceof Subject.OfGuest of) {
+            noteOtherGuests(view.guests().withId(of.guest().path().id()));
+        }
+        ChangeQuery query =
+                new ChangeQuery(
+                        subject,
+                        filter(listing.history(), any -> true),
+                        Optional.ofNullable(setting),
+                        Optional.ofNullable(search),
+                        changes.isAll());
+        boolean hasPrinted =
+                withPatch
+                        ? listing.printPatches(query, withPrivate)
+                        : listing.printChanges(query, json.isWanted());
+        if (!hasPrinted) {
+            listing.requireKnown(subject);
+        }
+        return hasPrinted;
+    }
+
+    private void noteOtherGuests(List<GuestLife> withId) {
+        if (withId.size() > 1 && !json.isWanted()) {
+            note(
+                    "this id was also that of %s, not shown here; a guest is also found by its name, or with --until"
+                            .formatted(Plural.of(withId.size() - 1, "other guest")));
+        }
+    }
+
+    private boolean printSteps(ChangeListing listing, String name) throws IOException {
+        Subject subject = listing.history().subject(path, name, OptionalLong.empty());
+        listing.progress().clear();
+        if (subject instanceof Subject.OfGuest) {
+            note(Printable.line(path) + " is " + Printable.path(subject.path()));
+        }
+        boolean isJson = json.isWanted();
+        return listing.printSteps(
+                subject,
+                filter(listing.history(), changes.filesIn(subject.path(), isJson)),
+                changes.form(isJson),
+                changes.isBySteps(isJson));
+    }
+
+    private ChangeFilter filter(HistoryReader history, Predicate<String> files) throws IOException {
+        return new ChangeFilter(
+                history.resolve(Optional.ofNullable(since)),
+                history.resolve(Optional.ofNullable(until)),
+                Optional.ofNullable(by),
+                files.and(excluded().negate()));
+    }
+
+    private Predicate<String> excluded() throws UserException {
+        Predicate<String> left = any -> false;
+        for (String pattern : excluded) {
+            left = left.or(new PathGlob(TreePath.of(pattern).name())::matches);
+        }
+        return left;
+    }
+
+    private void noteNothing() {
+        if (until != null || by != null || setting != null || search != null) {
+            note("no such change");
+        } else {
+            note(since == null ? "nothing has changed yet" : "no change since then");
+        }
+    }
+
+    private void listSuperseded() throws IOException {
+        TreePath treePath = TreePath.of(path);
+        List<SupersededChange> superseded =
+                NodeHistory.read(
+                        dataDir.withJournalOf(treePath),
+                        reading(),
+                        history -> {
+                            String name =
+                                    history.subject(path, treePath.name(), OptionalLong.empty())
+                                            .path();
+                            return history.readPast(
+                                    past -> SupersededChange.in(past, name, history.progress()));
+                        });
+        SupersededListing.print(superseded, out, json.isWanted());
+    }
+
+    private void exportForGit() throws IOException {
+        if (since != null && since.asIndex().isEmpty()) {
+            throw new UserException("--fast-export continues after an entry: give --since=INDEX");
+        }
+        TreePath whole = TreePath.of(path);
+        if (!whole.name().isEmpty()) {
+            throw misuse("--fast-export writes the whole tree: leave out PATH");
+        }
+        Predicate<String> left =
+                excluded().or(changes.isAll() ? any -> false : BackgroundPaths::isAny);
+        ExportScope scope = new ExportScope(left, withPrivate, List.of());
+        OptionalLong reached = since == null ? OptionalLong.empty() : since.asIndex();
+        FastExport.Exported exported;
+        try (ProgressLine progress = reading()) {
+            exported =
+                    new GitExport(dataDir.withJournalOf(whole), scope, reached, this::note)
+                            .write(progress);
+        }
+        err.printf(
+                "%s up to entry %d; continue later with --since=%d%n",
+                Plural.of(exported.commitCount(), "commit"), exported.index(), exported.index());
+    }
+}

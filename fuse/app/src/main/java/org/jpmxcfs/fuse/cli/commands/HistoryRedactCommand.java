@@ -1,0 +1,205 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jpmxcfs.fuse.audit.KnownHashes;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
+import org.jpmxcfs.fuse.audit.Redactions;
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.SavedText;
+import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.YesOption;
+import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.RedactionSearch;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Polling;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "redact",
+        description = {
+            "Remove a password that was written by mistake from the history of a file, on all nodes"
+                    + " of the cluster.",
+            "Change the file first. Then every past version with the password loses its content; time,"
+                    + " author and size stay. Name the password, or the change that brought it in: then"
+                    + " these are the versions with a line that came in with it and is gone now. Copies"
+                    + " of the file in the tree lose it, too. Archives of 'jpmxcfs node backup', copies"
+                    + " of the database and nodes of pmxcfs keep it."
+        },
+        footer = {
+            "  jpmxcfs history redact storage.cfg --text-file=-",
+            "  jpmxcfs history redact storage.cfg --at=4711"
+        })
+public final class HistoryRedactCommand extends PrintingCommand {
+    private static final Duration DONE_WITHIN = Duration.ofSeconds(60);
+
+    @Parameters(paramLabel = "PATH", description = TreePath.FORMS + ".")
+    private String path;
+
+    @Option(
+            names = "--at",
+            paramLabel = "CHANGE|TIME",
+            description =
+                    "The change that brought the password in, as 'jpmxcfs history PATH' has it.")
+    private Moment at;
+
+    @Option(
+            names = "--text-file",
+            paramLabel = "FILE",
+            description =
+                    "File whose first line is the password; - asks for it, or reads standard input."
+                            + " The password is no argument, because 'ps' would show it.")
+    private String textFile;
+
+    @Option(names = "--dry-run", description = "Only show what would be removed.")
+    private boolean isDryRun;
+
+    @Mixin private YesOption yes;
+    @Mixin private JsonOption json;
+
+    @Override
+    protected void run() throws IOException {
+        if ((at == null) == (textFile == null)) {
+            throw misuse("give either --text-file or --at");
+        }
+        String text = textFile == null ? "" : text();
+        TreePath treePath = TreePath.of(path);
+        LiveMount mount = treePath.mount() == null ? LiveMount.atOrDefault(null) : treePath.mount();
+        if (at != null) {
+            at = NodeHistory.resolve(mount.data(), reading(), at);
+        }
+        RedactionSearch.Found found;
+        try (OpenPast past = OpenPast.of(mount.data());
+                ProgressLine progress = reading()) {
+            String name = treePath.name();
+            if (at != null && at.asIndex().isPresent()) {
+                RedactionSearch.requireChangeOf(past, name, at.asIndex().getAsLong());
+            }
+            RedactionSearch.Sought sought =
+                    at == null
+                            ? RedactionSearch.Sought.text(Names.ofText(text))
+                            : RedactionSearch.linesOf(past, name, at.index(past.timeline()));
+            String user = new AuthorText().user(Processes.self());
+            String node = mount.status().daemon().node();
+            found = RedactionSearch.of(past, name, sought, user, node, progress);
+        }
+        if (!json.isWanted()) {
+            printVersions(found, out);
+        } else if (!isDryRun && yes.asksAsTyped()) {
+            printVersions(found, err);
+        }
+        boolean isDone = false;
+        List<String> ofPmxcfs = KnownHashes.missing(mount.status().order(), mount.data());
+        if (!isDryRun) {
+            yes.askIfTyped("This cannot be undone. Remove the contents?");
+            new Redactions(mount.files()).add(found.redaction());
+            try (ProgressLine progress = ProgressLine.on(err, "rewriting the journal")) {
+                long startNanos = System.nanoTime();
+                isDone =
+                        Polling.await(
+                                DONE_WITHIN,
+                                () -> {
+                                    progress.advance(
+                                            System.nanoTime() - startNanos, DONE_WITHIN.toNanos());
+                                    return RedactedEntries.of(mount.data()).has(found.redaction());
+                                });
+            }
+        }
+        print(treePath, found, isDone, mount, ofPmxcfs);
+    }
+
+    private static void printVersions(RedactionSearch.Found found, PrintWriter people) {
+        people.println("These versions lose their content:");
+        for (RedactionSearch.Version version : found.versions()) {
+            people.println(
+                    "  %s  entry %d  %s"
+                            .formatted(
+                                    Facts.timeOfMillis(version.timeMillis()),
+                                    version.index(),
+                                    Printable.path(version.path())));
+        }
+        people.flush();
+    }
+
+    private String text() throws IOException {
+        Console terminal = textFile.equals("-") ? System.console() : null;
+        if (terminal != null) {
+            char[] typed = terminal.readPassword("Text to remove: ");
+            return typed == null ? "" : new String(typed);
+        }
+        return SavedText.firstLine(Path.of(textFile));
+    }
+
+    /** What is removed, or would be; {@code copies} lose it, too, and {@code holders} keep it. */
+    private record Answer(
+            String path,
+            long firstIndex,
+            long lastIndex,
+            int versions,
+            boolean dryRun,
+            boolean done,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> copies,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> holders) {}
+
+    private void print(
+            TreePath treePath,
+            RedactionSearch.Found found,
+            boolean isDone,
+            LiveMount mount,
+            List<String> ofPmxcfs) {
+        Answer answer =
+                new Answer(
+                        Names.toText(treePath.name()),
+                        found.firstIndex(),
+                        found.lastIndex(),
+                        found.versionCount(),
+                        isDryRun,
+                        isDone,
+                        found.copies().stream().map(Names::toText).toList(),
+                        found.holders().stream().map(Names::toText).toList());
+        if (json.isWanted()) {
+            out.println(StatusJson.tree(answer));
+            return;
+        }
+        Facts.print(answer, false, out);
+        if (!found.holders().isEmpty()) {
+            out.println("The holders still have it: change or delete them, then redact them, too.");
+        }
+        if (isDryRun) {
+            return;
+        }
+        if (!isDone) {
+            out.println("It is done soon; 'jpmxcfs history PATH' shows when.");
+        }
+        out.println(
+                mount.isObserved()
+                        ? "Other observers of this cluster do the same."
+                        : "The other nodes do the same as soon as they are up.");
+        out.println(
+                "It is still in archives of 'jpmxcfs node backup', in copies of the database, and"
+                        + " on nodes of pmxcfs: delete those, and change the password.");
+        if (!ofPmxcfs.isEmpty()) {
+            out.println(
+                    String.join(", ", ofPmxcfs)
+                            + ": not known to run jpmxcfs, so nothing is removed there");
+        }
+    }
+}

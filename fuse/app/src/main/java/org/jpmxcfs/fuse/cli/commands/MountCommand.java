@@ -1,0 +1,348 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jpmxcfs.fuse.cli.options.Converters;
+import org.jpmxcfs.fuse.cli.options.DataDirOption;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.NodeNameOption;
+import org.jpmxcfs.fuse.cli.options.ServiceOptions;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DaemonCommands;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.StorageSettings;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.machine.logging.LogSetup;
+import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
+import org.jpmxcfs.fuse.mount.Binding;
+import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
+import org.jpmxcfs.fuse.node.Mounted;
+import org.jpmxcfs.fuse.node.Node;
+import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.fuse.node.PastNode;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.Durability;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code jpmxcfs mount}: the daemon. It stays in the foreground; without {@code -f} the launcher
+ * starts it in a session of its own and waits for the line that says that the mount answers.
+ */
+@Command(
+        name = "mount",
+        description = {
+            "Mount the file system; return when it answers.",
+            "On a witness or standby of a cluster, serve the cluster without a mount."
+        },
+        footer = {
+            "  jpmxcfs mount /mnt/pve",
+            "  jpmxcfs mount /tmp/pve --data-dir=/tmp/pve-data --node=test --local -f",
+            "  jpmxcfs mount /mnt/then --at='yesterday 9:00'",
+            "  jpmxcfs mount /mnt/tree --read-only"
+        })
+public final class MountCommand extends PrintingCommand {
+    private static final Logger LOG = LoggerFactory.getLogger(MountCommand.class);
+
+    @Mixin private MountPointOption mountPoint;
+    @Mixin private DataDirOption dataDir;
+
+    @Mixin private NodeNameOption node;
+    @Mixin private ServiceOptions services;
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            defaultValue = NodeConfig.Mount.DEFAULT_GROUP,
+            description = "Group that may read the files (default: ${DEFAULT-VALUE}).")
+    private String group;
+
+    @Option(
+            names = {"-l", "--local"},
+            description = "Run as a single node, even when the tree holds a corosync.conf.")
+    private boolean local;
+
+    @Option(
+            names = "--engine",
+            paramLabel = "auto|corosync|raft|local",
+            defaultValue = "auto",
+            description =
+                    "What orders changes: Corosync, Raft,"
+                            + " or this node alone; auto chooses by the data directory"
+                            + " (default: ${DEFAULT-VALUE}).")
+    private Engine engine;
+
+    @Option(
+            names = "--durability",
+            paramLabel = "batch|always",
+            defaultValue = "batch",
+            description =
+                    "When a change counts as stored: 'always' syncs the disk before each answer,"
+                            + " 'batch' before answers to fsync and within 20 ms for the rest (default:"
+                            + " ${DEFAULT-VALUE}).")
+    private Durability durability;
+
+    @Option(
+            names = "--sync-window",
+            paramLabel = "TIME",
+            defaultValue = "5s",
+            converter = Converters.ToSyncWindow.class,
+            description =
+                    "With 'batch', how long a change may wait for its sync if its file was changed less"
+                            + " than a minute before, too (default: ${DEFAULT-VALUE}; the status of HA"
+                            + " services and locks 30 s); 20ms: no longer than any other.")
+    private Duration syncWindow;
+
+    @Option(
+            names = "--binding",
+            paramLabel = "auto|kernel|libfuse",
+            defaultValue = "auto",
+            description =
+                    "Interface to the kernel: 'kernel' for its own protocol, with caching, or "
+                            + "'libfuse'; 'auto' takes 'kernel' from Linux 6.6 on (default: ${DEFAULT-VALUE}).")
+    private Binding binding;
+
+    @Option(
+            names = "--flush-delay",
+            paramLabel = "TIME",
+            defaultValue = "1m",
+            converter = Converters.ToFlushDelay.class,
+            description =
+                    "How long a change may wait in the journal before it reaches config.db, while others"
+                            + " follow it (default: ${DEFAULT-VALUE}). 10 s after the last one, or after this"
+                            + " time if it is shorter, config.db alone holds them all. The status of HA"
+                            + " services and locks may wait ten times as long. 'log' and 'db export' do not"
+                            + " wait.")
+    private Duration flushDelay;
+
+    @Option(
+            names = "--chmod",
+            paramLabel = "strict|ignore",
+            defaultValue = "strict",
+            description =
+                    "Answer to a chmod or chown that the path does not allow: 'strict' refuses it, "
+                            + "'ignore' reports success and changes nothing, for programs such as rsync and "
+                            + "tar (default: ${DEFAULT-VALUE}).")
+    private ChmodPolicy chmod;
+
+    @Option(
+            names = "--move-stray",
+            description =
+                    "Move files found in the mount point to the data directory, and mount; see"
+                            + " 'jpmxcfs stray'. Without this option, mounting fails if the directory is not empty.")
+    private boolean movesStrayFiles;
+
+    @Option(names = "--no-ipc", description = "Do not serve Proxmox's tools on this machine.")
+    private boolean noIpc;
+
+    @Option(
+            names = "--ipc-service",
+            paramLabel = "NAME",
+            defaultValue = NodeConfig.Services.DEFAULT_IPC_SERVICE,
+            hidden = true)
+    private String ipcService;
+
+    @Option(
+            names = "--at",
+            paramLabel = "CHANGE|TIME",
+            description =
+                    "Show the past, read-only, beside the live mount: after this change, or at this time: "
+                            + TimeText.FORMS)
+    private Moment at;
+
+    @Option(
+            names = "--read-only",
+            description =
+                    "Show the tree of the running node here, too, read-only, until this is unmounted or"
+                            + " the node stops; also on a witness or standby.")
+    private boolean isReadOnly;
+
+    @Option(
+            names = "--corosync-conf",
+            paramLabel = "FILE",
+            defaultValue = "/etc/corosync/corosync.conf",
+            description =
+                    "In a cluster, keep a copy of the mount's corosync.conf here, if that directory"
+                            + " exists (default: ${DEFAULT-VALUE}).")
+    private Path corosyncConf;
+
+    @Option(names = "--run-dir", paramLabel = "DIR", defaultValue = "/run", hidden = true)
+    private Path runDir;
+
+    @Option(
+            names = "--boot-id-file",
+            paramLabel = "FILE",
+            defaultValue = "/proc/sys/kernel/random/boot_id",
+            hidden = true)
+    private Path bootIdFile;
+
+    @Option(names = "--detached", hidden = true, description = "Started by the launcher.")
+    private boolean detached;
+
+    @Override
+    protected void run() throws IOException {
+        if (isReadOnly && at == null) {
+            mountReadOnly();
+            return;
+        }
+        NodeConfig config = config();
+        if (detached) {
+            LogSetup.useSystemLog();
+        }
+        LogSetup.setDebug(services.isDebug());
+        HeapLimit.begin();
+        try (StopOnSignal stop = StopOnSignal.begin()) {
+            if (at == null) {
+                serveNode(config, stop);
+            } else {
+                servePast(config, stop);
+            }
+        } catch (IOException reason) {
+            if (detached) {
+                LOG.error("not mounted: {}", FailureText.of(reason));
+            }
+            throw reason;
+        }
+    }
+
+    private void mountReadOnly() throws IOException {
+        DataDirectory data = dataDir.orOfMount();
+        Path point = mountPoint.path();
+        Optional<Path> served = DataDirLock.mountPoint(data);
+        if (served.isEmpty()) {
+            throw new UserException(
+                    "%s: no node runs with this data directory; start it with %s"
+                            .formatted(data, DaemonCommands.of(data).start()));
+        }
+        LiveMount running = LiveMount.at(served.get());
+        if (point.equals(running.point())) {
+            throw new UserException(
+                    point + ": commands reach the node by this path; name another directory");
+        }
+        MountPoints.clear(point, DaemonCommands::stopAt);
+        MountPoints.requireEmpty(point);
+        Optional<Path> outer = MountPoints.holding(MountPoints.resolved(point.getParent()));
+        if (outer.isPresent()) {
+            throw new UserException(
+                    "%s is inside the mount %s; name a directory outside"
+                            .formatted(point, outer.get()));
+        }
+        running.ask(new Request.MountReadOnly(point.toString(), group));
+        String line =
+                "mounted on %s: read-only, node %s, data in %s"
+                        .formatted(point, running.status().daemon().node(), data);
+        out.println(detached ? line : "jpmxcfs: " + line);
+        out.flush();
+    }
+
+    private void serveNode(NodeConfig config, StopOnSignal stop) throws UserException {
+        Node node = Node.start(config);
+        if (detached) {
+            // In the foreground, the log has shown them already.
+            node.notices().forEach(notice -> err.println("jpmxcfs: " + notice));
+            if (!local && mountPoint.path().equals(NodeConfig.Mount.POINT_OF_SYSTEM)) {
+                mentionService();
+            }
+            err.flush();
+        }
+        serve(node, config, stop, node::readOnlyReason);
+    }
+
+    private void mentionService() {
+        if (ServiceUnit.isInPlaceOfPmxcfs()) {
+            note(
+                    "mounted without the options of the installed service; to use them: jpmxcfs umount && systemctl start jpmxcfs");
+        } else if (new Systemctl(Path.of("/")).isRunning()) {
+            note(
+                    "this mount ends with the next boot; to mount at each one: jpmxcfs service install");
+        }
+    }
+
+    /** Serves until it is unmounted. The remark comes last, so that it delays no client. */
+    private void serve(
+            Mounted mounted,
+            NodeConfig config,
+            StopOnSignal stop,
+            Supplier<Optional<String>> remark)
+            throws UserException {
+        try (Mounted running = mounted) {
+            stop.started(running);
+            announce(config, remark);
+            running.awaitStop();
+        }
+    }
+
+    private void servePast(NodeConfig config, StopOnSignal stop) throws IOException {
+        DataDirectory data = DataDirOption.requireJournal(dataDir.orOfMount());
+        Moment moment = NodeHistory.resolve(data, reading(), at);
+        try (OpenPast open = OpenPast.of(data);
+                PastState then = pastState(open, moment)) {
+            serve(PastNode.start(config, then.tree()), config, stop, Optional::empty);
+        }
+    }
+
+    private PastState pastState(OpenPast open, Moment moment) throws IOException {
+        try (ProgressLine progress = reading()) {
+            return open.at(moment, progress);
+        }
+    }
+
+    private NodeConfig config() throws UserException {
+        return new NodeConfig(
+                node.name(),
+                local ? Engine.LOCAL : engine,
+                at == null ? dataDir.directory() : dataDir.orOfMount(),
+                new StorageSettings(durability, services.history(), syncWindow, flushDelay),
+                mountPoint.path(),
+                at == null && !ClusterFiles.hasMount(dataDir.directory())
+                        ? Optional.empty()
+                        : Optional.of(
+                                new NodeConfig.Mount(
+                                        mountPoint.path(), group, chmod, movesStrayFiles, binding)),
+                Optional.empty(),
+                services.config(noIpc ? Optional.empty() : Optional.of(ipcService)),
+                new NodeConfig.Machine(
+                        runDir.toAbsolutePath(),
+                        bootIdFile.toAbsolutePath(),
+                        corosyncConf.toAbsolutePath()));
+    }
+
+    private void announce(NodeConfig config, Supplier<Optional<String>> remark) {
+        String line =
+                "%s: node %s, data in %s"
+                        .formatted(
+                                config.mount().isPresent()
+                                        ? "mounted on " + mountPoint.path()
+                                        : "serving the cluster without a mount",
+                                config.nodeName(),
+                                config.data());
+        ServiceNotice.ready(line);
+        String text = line + remark.get().map(more -> "; " + more).orElse("");
+        out.println(detached ? text : "jpmxcfs: " + text);
+        out.flush();
+        if (detached) {
+            Libc.detach();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.log.model.Names;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "replay",
+        hidden = true,
+        description = {
+            "Rebuild a past state from the journal, as files or as a database.",
+            "An older form of 'jpmxcfs restore / --at=CHANGE|TIME --into=DIR|FILE.db'."
+        },
+        footer = {
+            "  jpmxcfs replay --to='yesterday 9:00' --into=/root/then",
+            "  jpmxcfs replay --to=1000 --into=/root/then.db"
+        })
+public final class ReplayCommand extends PrintingCommand {
+    @Mixin private NodeDirOption dataDir;
+
+    @Option(
+            names = "--to",
+            paramLabel = "CHANGE|TIME",
+            required = true,
+            description = "Up to this change, or this time: " + TimeText.FORMS)
+    private Moment to;
+
+    @Option(
+            names = "--into",
+            paramLabel = "DIR|FILE.db",
+            required = true,
+            description =
+                    "A directory that is not there yet or is empty, or a name that ends in .db: a"
+                            + " database that jpmxcfs and Proxmox's pmxcfs can start from.")
+    private Path into;
+
+    @Mixin private JsonOption json;
+
+    private record Replayed(String into, long index, List<String> leftOut) {}
+
+    @Override
+    protected void run() throws IOException {
+        CopyTarget target = CopyTarget.of(into, "");
+        Moment moment = NodeHistory.resolve(dataDir.withJournal(), reading(), to);
+        try (OpenPast open = OpenPast.of(dataDir.withJournal());
+                ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {
+            OpenPast.Copied copied = target.write(open, moment, progress);
+            json.text().println(target.location() + ": the state after entry " + copied.index());
+            List<String> leftOut = copied.leftOut().stream().map(Names::toText).sorted().toList();
+            json.print(new Replayed(target.location().toString(), copied.index(), leftOut));
+            copied.requireWhole();
+        }
+    }
+}

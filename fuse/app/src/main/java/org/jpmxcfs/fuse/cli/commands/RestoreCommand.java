@@ -1,0 +1,303 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.cli.options.ApiOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.TreeMountOption;
+import org.jpmxcfs.fuse.cli.options.TreePath;
+import org.jpmxcfs.fuse.cli.options.YesOption;
+import org.jpmxcfs.fuse.cli.text.HistoryOutput;
+import org.jpmxcfs.fuse.cli.text.PlanOutput;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.UndoDialogue;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.undo.PlanPreview;
+import org.jpmxcfs.fuse.history.undo.UndoOptions;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        description = {
+            "Restore a past version of a guest, a file or a directory.",
+            "Works also after it was deleted. Shows the difference first, and asks if you have typed the command; a script is not asked. Files created since then are kept unless --exact is given. A guest stays on its node and keeps its snapshots."
+        },
+        footer = {
+            "  jpmxcfs restore storage.cfg --at=4711",
+            "  jpmxcfs restore 100 --at='today 9:00'",
+            "  jpmxcfs restore firewall --at=-2h --dry-run",
+            "  jpmxcfs restore / --at=yesterday --into=/root/then",
+            "  jpmxcfs restore / --at=yesterday --into=/root/then.db"
+        })
+public final class RestoreCommand extends PrintingCommand {
+    private static final int VERSIONS = 10;
+
+    @Parameters(paramLabel = "PATH", description = NodeHistory.FORMS + "; / is the whole tree.")
+    private String path;
+
+    @Mixin private NodeDirOption dataDir;
+
+    @Option(
+            names = "--at",
+            paramLabel = "CHANGE|TIME",
+            description =
+                    "The version after this change of 'jpmxcfs history PATH', or at this time: "
+                            + TimeText.FORMS)
+    private Moment at;
+
+    @Option(
+            names = "--undo",
+            paramLabel = "N",
+            hidden = true,
+            description = "An older form of 'jpmxcfs undo N PATH'.")
+    private Long undone;
+
+    @Option(names = "--exact", description = "With --at: delete files created since then.")
+    private boolean isExact;
+
+    @Option(names = "--dry-run", description = "With --at: only show what would be done.")
+    private boolean isDry;
+
+    @Option(
+            names = "--into",
+            paramLabel = "DIR|FILE.db",
+            description =
+                    "Write the version of --at, or the newest one, to this new or empty directory,"
+                            + " and change nothing in the tree. Needs no mount. For /, a name that ends in .db"
+                            + " becomes a database that jpmxcfs and pmxcfs can start from.")
+    private Path into;
+
+    @Mixin private YesOption yes;
+    @Mixin private ApiOption api;
+    @Mixin private TreeMountOption mount;
+    @Mixin private JsonOption json;
+
+    /** What is restored, for programs. */
+    private record Answer(
+            boolean dryRun,
+            List<Step> actions,
+            List<String> kept,
+            List<PlanPreview.Item> items,
+            List<String> notes,
+            List<String> findings,
+            List<String> remarks) {}
+
+    /** An action; its trouble is null if it has none. */
+    private record Step(String kind, String path, String trouble) {}
+
+    @Override
+    protected void run() throws IOException {
+        if (at != null && undone != null) {
+            throw misuse("choose one of --at and --undo");
+        }
+        requireBeside("--exact", "--at");
+        if (undone == null) {
+            requireBeside("--dry-run", "--at");
+            requireBeside("--json", "--at", "--into");
+        }
+        if (into != null && (undone != null || isExact || isDry)) {
+            throw misuse("beside --into only --at is possible");
+        }
+        TreePath given = TreePath.of(path);
+        if (into != null) {
+            copy(given);
+            return;
+        }
+        TreePath treePath =
+                given.mount() == null ? new TreePath(given.name(), mount.find()) : given;
+        if (undone != null) {
+            undo(treePath);
+        } else if (at != null) {
+            restore(treePath);
+        } else {
+            printVersions(treePath);
+        }
+    }
+
+    /** The path that the argument stands for, which may name a guest. */
+    private String resolved(TreePath given, HistoryReader history) throws IOException {
+        return history.subject(path, given.name(), history.indexAt(Optional.ofNullable(at))).path();
+    }
+
+    private void copy(TreePath given) throws IOException {
+        record Copy(CopyTarget target, OpenPast.Copied copied) {}
+        Copy copy =
+                NodeHistory.read(
+                        dataDir.withJournalOf(given),
+                        reading(),
+                        history -> {
+                            CopyTarget target = CopyTarget.of(into, resolved(given, history));
+                            Optional<Moment> wanted = history.resolve(Optional.ofNullable(at));
+                            return new Copy(
+                                    target,
+                                    history.readPast(
+                                            past -> {
+                                                Moment last =
+                                                        Moment.after(past.timeline().lastIndex());
+                                                return target.write(
+                                                        past,
+                                                        wanted.orElse(last),
+                                                        history.progress());
+                                            }));
+                        });
+        Path written = copy.target().location().resolve(Names.toText(copy.target().treePath()));
+        out.println(
+                json.isWanted()
+                        ? StatusJson.tree(copy.copied())
+                        : "%s: as after entry %d".formatted(written, copy.copied().index()));
+        copy.copied().requireWhole();
+    }
+
+    private void printVersions(TreePath treePath) throws IOException {
+        List<Change> changes =
+                NodeHistory.read(
+                        dataDir.withJournalOf(treePath),
+                        reading(),
+                        history -> {
+                            Subject subject =
+                                    history.subject(path, treePath.name(), OptionalLong.empty());
+                            return history.newestChanges(
+                                    ChangeQuery.of(subject, ChangeFilter.ALL), VERSIONS);
+                        });
+        if (changes.isEmpty()) {
+            throw new UserException(
+                    Printable.path(treePath.name()) + ": nothing in the journal ever changed it");
+        }
+        HistoryOutput output =
+                new HistoryOutput(out, false, ChangeWords::atLeastOne, RemovedVersions.none());
+        changes.forEach(output::add);
+        output.finish();
+        out.println(
+                "Give --at=CHANGE for the version after a change; 'jpmxcfs undo CHANGE' takes one back.");
+    }
+
+    /** As every restore, it prints new findings and goes on: scripts rely on that. */
+    private void undo(TreePath treePath) throws IOException {
+        RestorationTarget target = api.target(treePath.mount());
+        UndoPlan plan =
+                NodeHistory.read(
+                        dataDir.withJournalOf(treePath),
+                        reading(),
+                        history -> {
+                            Subject subject =
+                                    history.subject(path, treePath.name(), OptionalLong.of(undone));
+                            return history.planUndo(
+                                    target,
+                                    new UndoOptions(true),
+                                    undo -> undo.of(undone, subject));
+                        });
+        new UndoDialogue(out, err, json.isWanted(), isDry, yes::askIfTyped)
+                .run(plan, treePath.mount().status());
+    }
+
+    private void restore(TreePath treePath) throws IOException {
+        RestorationTarget target = api.target(treePath.mount());
+        record Planned(String name, RestorationPlan plan) {}
+        Planned planned =
+                NodeHistory.read(
+                        dataDir.withJournalOf(treePath),
+                        reading(),
+                        history -> {
+                            String name = resolved(treePath, history);
+                            return new Planned(
+                                    name,
+                                    history.planRestore(
+                                            name, history.indexAt(at), target, isExact));
+                        });
+        RestorationPlan plan = planned.plan();
+        PrintWriter people = json.isWanted() ? err : out;
+        List<PlanPreview.Item> items = PlanPreview.of(plan);
+        List<String> findings = plan.newFindings().stream().map(ConfigCheck.Finding::line).toList();
+        // Scripts read the lines of the actions, so those stay alone on standard output.
+        new PlanOutput(isDry ? people : err).preview(items, plan.notes(), findings);
+        if (plan.actions().isEmpty()) {
+            people.println(
+                    Printable.path(planned.name())
+                            + ": is as it was then, nothing to do; 'jpmxcfs undo' takes back what a change did");
+        } else if (!isDry && !items.isEmpty()) {
+            yes.askIfTyped("Restore it?");
+        }
+        List<String> kept = plan.kept().stream().sorted().map(Printable::path).toList();
+        kept.forEach(file -> people.println("keep     " + file));
+        List<Step> steps = carryOut(plan, people);
+        if (json.isWanted()) {
+            out.println(
+                    StatusJson.tree(
+                            new Answer(
+                                    isDry,
+                                    steps,
+                                    kept,
+                                    items,
+                                    plan.notes(),
+                                    findings,
+                                    plan.remarks())));
+        }
+        long failed = steps.stream().filter(step -> step.trouble != null).count();
+        if (failed > 0 && !isDry) {
+            throw new UserException(
+                    "%d of %d could not be restored; the lines above say why"
+                            .formatted(failed, steps.size()));
+        }
+    }
+
+    /** Goes on after a refusal: one locked guest must not hold up the recovery of a whole tree. */
+    private List<Step> carryOut(RestorationPlan plan, PrintWriter people) {
+        List<Step> steps = new ArrayList<>();
+        for (RestorationPlan.Step step : plan.steps()) {
+            RestorationPlan.Action action = step.action();
+            Optional<String> trouble =
+                    isDry ? RestorationPlan.obstacle(action) : plan.carryOut(action);
+            steps.add(
+                    new Step(
+                            action.kind().word(),
+                            Names.toText(action.path()),
+                            trouble.orElse(null)));
+            people.println(line(action) + trouble.map(why -> ": " + why).orElse(""));
+            people.flush();
+        }
+        plan.remarks().forEach(people::println);
+        if (isDry) {
+            people.println("this was a dry run: nothing was changed");
+        }
+        return steps;
+    }
+
+    private static String line(RestorationPlan.Action action) {
+        String path = Printable.path(action.path());
+        return switch (action.kind()) {
+            case DELETE -> "delete   " + path;
+            case MAKE_DIRECTORY -> "mkdir    " + path;
+            case CREATE -> "create   %s  %d bytes".formatted(path, action.content().length);
+            case REPLACE ->
+                    "replace  %s  %d -> %d bytes"
+                            .formatted(path, action.sizeNow(), action.content().length);
+        };
+    }
+}

@@ -1,0 +1,170 @@
+package org.jpmxcfs.fuse.cli.commands;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.cli.commands.service.NodeSwitch;
+import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan;
+import org.jpmxcfs.fuse.cli.commands.service.UnitOptions;
+import org.jpmxcfs.fuse.cli.options.Converters;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.PlanOptions;
+import org.jpmxcfs.fuse.cli.options.RootOption;
+import org.jpmxcfs.fuse.cli.text.CommandGroup;
+import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
+import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+@Command(
+        name = "service",
+        description = "Run the file system at /etc/pve as a systemd service.",
+        footer = "  jpmxcfs service install")
+public final class ServiceCommand extends CommandGroup {
+    /** {@code switched} says whether another daemon took over; a dry run changes nothing. */
+    private record Installed(
+            String unit, String program, boolean diverted, boolean switched, List<String> steps) {}
+
+    private record Uninstalled(String uninstalled, boolean switched, List<String> steps) {}
+
+    @Command(
+            name = "install",
+            description = {
+                "Serve /etc/pve by jpmxcfs whenever the system starts, in place of pmxcfs.",
+                "If pmxcfs runs, switch the node now: show the plan, stop pmxcfs, start jpmxcfs and"
+                        + " check it. If it does not serve, pmxcfs is started again. An observer's"
+                        + " options and history carry over. Otherwise nothing is started.",
+                "After an interruption, run it again."
+            },
+            footer = {
+                "  jpmxcfs service install --divert",
+                "  jpmxcfs service install --with='--metrics=5412' && systemctl restart jpmxcfs"
+            })
+    void install(
+            @Option(
+                            names = "--with",
+                            paramLabel = "OPTIONS",
+                            description =
+                                    "Options of 'jpmxcfs mount' for the service, kept in"
+                                            + " /etc/default/jpmxcfs; an empty value removes them"
+                                            + " (default: as they are).")
+                    String options,
+            @Option(
+                            names = "--divert",
+                            description =
+                                    "Make the command pmxcfs run jpmxcfs, by dpkg-divert, so"
+                                            + " that recovery recipes and scripts start it; 'uninstall' gives"
+                                            + " it back.")
+                    boolean diverts,
+            @Mixin PlanOptions planning)
+            throws IOException {
+        if (options != null) {
+            checkOptions(options);
+        }
+        try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
+            SwitchPlan plan = node.install(Optional.ofNullable(options), diverts);
+            boolean hasSwitched = carryOut(plan, planning);
+            ServiceUnit unit = new ServiceUnit(planning.root(), ServiceUnit.NAME);
+            planning.json.print(
+                    new Installed(
+                            unit.target().toString(),
+                            unit.program().toString(),
+                            diverts,
+                            hasSwitched,
+                            plan.texts()));
+        }
+    }
+
+    /** Returns whether another daemon serves the node now. */
+    private boolean carryOut(SwitchPlan plan, PlanOptions planning) throws IOException {
+        if (plan.isHandover() || planning.isDryRun()) {
+            planning.say(plan.title());
+            plan.texts().forEach(text -> planning.say("  " + text));
+        }
+        if (planning.isDryRun()) {
+            return false;
+        }
+        if (plan.isHandover()) {
+            planning.confirmIfTyped();
+        }
+        plan.run(step -> note(step));
+        plan.outcome().forEach(planning::say);
+        return plan.isHandover();
+    }
+
+    private void note(String line) {
+        err().println("jpmxcfs: " + line);
+        err().flush();
+    }
+
+    // Refuses options with which the service would fail at its next start.
+    private static void checkOptions(String options) throws IOException {
+        UnitOptions.requirePlain(options);
+        List<String> arguments = new ArrayList<>(List.of("/etc/pve", "--foreground"));
+        arguments.addAll(List.of(options.strip().split("\\s+")));
+        arguments.remove("");
+        try {
+            Converters.register(new CommandLine(new MountCommand()))
+                    .parseArgs(arguments.toArray(String[]::new));
+        } catch (ParameterException wrong) {
+            throw new UserException(
+                    "--with: %s; see 'jpmxcfs mount --help'".formatted(wrong.getMessage()), wrong);
+        }
+    }
+
+    @Command(
+            name = "uninstall",
+            description = {
+                "Stop the service, and give /etc/pve back to pmxcfs if that is installed; all data"
+                        + " stays.",
+                "If pmxcfs does not serve, jpmxcfs is started again. The observer continues if the"
+                        + " node had one, or if the service has options for it, such as --web. A"
+                        + " member of a Raft cluster is refused.",
+                "After an interruption, run it again."
+            },
+            footer = "  jpmxcfs service uninstall")
+    void uninstall(
+            @Option(names = "--no-observer", description = "Start no observer beside pmxcfs.")
+                    boolean isWithoutObserver,
+            @Mixin PlanOptions planning)
+            throws IOException {
+        try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
+            SwitchPlan plan = node.uninstall(!isWithoutObserver);
+            boolean hasSwitched = carryOut(plan, planning);
+            planning.json.print(new Uninstalled(ServiceUnit.NAME, hasSwitched, plan.texts()));
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Show whether the service is installed and runs; exit status 0 if it runs, else 1.",
+                "How the daemon itself is doing is shown by 'jpmxcfs status'."
+            },
+            footer = "  jpmxcfs service status")
+    int status(@Mixin RootOption system, @Mixin JsonOption json) throws IOException {
+        Systemctl systemctl = new Systemctl(system.path());
+        Optional<Path> unit = new ServiceUnit(system.path(), ServiceUnit.NAME).file();
+        ObjectNode status =
+                Facts.object().put("unit", unit.map(Path::toString).orElse("not installed"));
+        if (unit.isPresent()) {
+            status.put(
+                    "startsWithSystem",
+                    systemctl.run("is-enabled", ServiceUnit.NAME).status() == 0);
+        }
+        String state =
+                systemctl.isRunning()
+                        ? systemctl.run("is-active", ServiceUnit.NAME).text()
+                        : "unknown: systemd is not running";
+        Facts.print(status.put("state", state), json.isWanted(), out());
+        return state.equals("active") ? 0 : 1;
+    }
+}

@@ -1,0 +1,380 @@
+package org.jpmxcfs.fuse.cli.commands.cluster;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.cli.options.DataDirOption;
+import org.jpmxcfs.fuse.cli.options.JsonOption;
+import org.jpmxcfs.fuse.cli.options.ListenOptions;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeNameOption;
+import org.jpmxcfs.fuse.cli.options.OutputFile;
+import org.jpmxcfs.fuse.cli.options.YesOption;
+import org.jpmxcfs.fuse.cli.text.CommandGroup;
+import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
+import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
+import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
+import org.jpmxcfs.fuse.cluster.membership.PlannedInvitation;
+import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
+import org.jpmxcfs.fuse.cluster.stopped.ForcedNewCluster;
+import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DaemonCommands;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Member.Kind;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "cluster",
+        description = "Create a cluster of nodes with the same tree, and change its members.",
+        subcommands = {
+            ClusterCommand.Invite.class,
+            ClusterJoinCommand.class,
+            ClusterStatusCommand.class,
+            SetAddressesCommand.class,
+            SwitchEngineCommand.class,
+        },
+        footer = {
+            "  node1$ jpmxcfs cluster create home && systemctl start jpmxcfs",
+            "  node1$ jpmxcfs cluster invite node2",
+            "  node2$ jpmxcfs cluster join TOKEN && systemctl start jpmxcfs"
+        })
+public final class ClusterCommand extends CommandGroup {
+    private static final int FIRST_ID = 1;
+    private static final Duration GONE_WITHIN = Duration.ofSeconds(30);
+
+    private record Created(String cluster, String node, List<String> addresses, int port) {}
+
+    /** An invitation has either its token, or the file that holds it. */
+    private record Invited(String node, long validSeconds, String token, String file) {}
+
+    private record Removed(String removed, boolean filesKept) {}
+
+    private record Left(String node, boolean purged) {}
+
+    private record Moved(String formerLeader) {}
+
+    private record Recovered(String cluster, String node, long index) {}
+
+    @Command(
+            name = "create",
+            description = {
+                "Make a cluster of this node, which others can then join.",
+                "Stop the service first. The node keeps its tree. The cluster gets a certificate authority"
+                        + " of its own and a corosync.conf."
+            },
+            footer = {
+                "  jpmxcfs cluster create home --address=192.168.1.1",
+                "  jpmxcfs cluster create home --address=192.168.1.1 --address=10.2.0.1"
+            })
+    void create(
+            @Parameters(
+                            paramLabel = "NAME",
+                            description =
+                                    "Name of the cluster: up to 15 letters, digits and hyphens.")
+                    String name,
+            @Mixin ListenOptions listen,
+            @Mixin DataDirOption dataDir,
+            @Mixin NodeNameOption node,
+            @Mixin JsonOption json)
+            throws IOException {
+        String nodeName = node.name();
+        Optional<String> listenOn = listen.listenAddress();
+        List<String> addresses = listen.requireAddressesOf(nodeName);
+        List<String> further = addresses.subList(1, addresses.size());
+        Member self = new Member(FIRST_ID, nodeName, addresses.get(0), listen.port(), true);
+        dataDir.locked(
+                data -> {
+                    requireNoMember(data);
+                    NewCluster.ofStoppedNode(data, self, further, false, name, err()::println);
+                    if (listenOn.isPresent()) {
+                        ClusterFiles.in(data).listenOn(listenOn.get());
+                    }
+                });
+        json.text()
+                .println(
+                        "%s is now cluster %s: address %s, port %d"
+                                .formatted(
+                                        nodeName,
+                                        name,
+                                        String.join(" and ", addresses),
+                                        self.port()));
+        json.text()
+                .printf(
+                        "start it with %s, then invite others with 'jpmxcfs cluster invite NODE'%n",
+                        DaemonCommands.of(dataDir.directory()).start());
+        json.print(new Created(name, nodeName, addresses, self.port()));
+    }
+
+    static void requireNoMember(DataDirectory data) throws IOException {
+        if (NodeState.isMember(data)) {
+            throw new UserException(
+                    "this node is in cluster %s already; take it out first with 'jpmxcfs cluster leave --to-local'"
+                            .formatted(ClusterFiles.in(data).load().clusterName()));
+        }
+    }
+
+    @Command(
+            name = "invite",
+            description = {
+                "Print a token by which one more node can join the cluster, once.",
+                "Run it on a mounted member. The token lets any machine join as that node: "
+                        + "treat it like a password.",
+                "A witness lets two nodes survive the loss of one. It can be any Linux machine with"
+                        + " Java, but no guest of this cluster; it has no mount, Proxmox does not see it,"
+                        + " and it holds a copy of all secrets."
+            },
+            footer = {
+                "  jpmxcfs cluster invite node4 --valid=10m",
+                "  jpmxcfs cluster invite pi --witness",
+                "  jpmxcfs cluster invite node4 | ssh node4 jpmxcfs cluster join --token-file=-"
+            })
+    static final class Invite extends PrintingCommand {
+        private static final Path STANDARD_OUTPUT = Path.of("-");
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Name of the new node.")
+        private String node;
+
+        @Mixin private MountPointOption mountPoint;
+
+        @Option(
+                names = "--valid",
+                paramLabel = "TIME",
+                defaultValue = "1h",
+                description =
+                        "Period of validity: 30m, 1h, 7d; up to 30d (default: ${DEFAULT-VALUE}).")
+        private Duration valid;
+
+        @Option(
+                names = "--out",
+                paramLabel = "FILE|-",
+                defaultValue = "-",
+                showDefaultValue = Visibility.NEVER,
+                description =
+                        "Write the token to this new file, which only its owner can read (default:"
+                                + " print it).")
+        private Path file;
+
+        @Mixin private JsonOption json;
+
+        @ArgGroup private Kinds kinds = new Kinds();
+
+        /** What the member will be there for; a node with a mount if nothing is said. */
+        static final class Kinds {
+            @Option(
+                    names = "--witness",
+                    description = "Invite a member that votes and has no mount; one at most.")
+            private boolean isWitness;
+
+            @Option(
+                    names = "--standby",
+                    description =
+                            "Invite a member that only keeps a copy, without a vote and a mount.")
+            private boolean isStandby;
+
+            Kind wanted() {
+                return isWitness ? Kind.WITNESS : isStandby ? Kind.STANDBY : null;
+            }
+        }
+
+        @Override
+        protected void run() throws IOException {
+            NodeNameOption.require(node, "NAME");
+            LiveMount live = LiveMount.served(mountPoint.path());
+            PlannedInvitation invitation =
+                    new PlannedInvitation(live.status(), live.files(), node, kinds.wanted());
+            boolean isPrinted = file.equals(STANDARD_OUTPUT);
+            if (!isPrinted) {
+                createPrivate(OutputFile.of(file));
+            }
+            String token = invitation.open(valid).toText();
+            if (!isPrinted) {
+                Files.writeString(file, token + "\n");
+                json.print(new Invited(node, valid.toSeconds(), null, file.toString()));
+            } else if (json.isWanted()) {
+                json.print(new Invited(node, valid.toSeconds(), token, null));
+            } else {
+                out.println(token);
+            }
+            // On standard error, because scripts read the token from standard output.
+            err.println(
+                    "within %s, run on %s: jpmxcfs cluster join %s"
+                            .formatted(
+                                    Facts.duration(valid.toSeconds()),
+                                    node,
+                                    isPrinted
+                                            ? "TOKEN, with the %s above as TOKEN"
+                                                    .formatted(json.isWanted() ? "token" : "line")
+                                            : "--token-file=FILE, with a copy of " + file));
+            invitation.warning().ifPresent(err::println);
+        }
+
+        private static void createPrivate(Path file) throws IOException {
+            try {
+                Files.createFile(file, FileTree.OWNER_FILE);
+            } catch (FileAlreadyExistsException taken) {
+                throw new UserException(
+                        file + " exists already; remove it, or name another", taken);
+            }
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "Remove a witness, or a node that will join again; its files stay.",
+                "To remove a node permanently, with its files, use 'jpmxcfs node remove'.",
+                "Run it on another, mounted member. The removed node can only return with a new"
+                        + " invitation.",
+                "It keeps its copy of the tree, including the keys in priv: erase it if the "
+                        + "machine is not trusted."
+            },
+            footer = "  jpmxcfs cluster remove node4")
+    void remove(
+            @Parameters(paramLabel = "NODE", description = "Name of the node.") String node,
+            @Mixin MountPointOption mountPoint,
+            @Mixin JsonOption json)
+            throws IOException {
+        Path mount = mountPoint.path();
+        MembershipFile file = new MembershipFile(LiveMount.served(mount).files());
+        boolean hasFiles =
+                file.read().member(node).filter(one -> one.kind() == Kind.NODE).isPresent();
+        file.remove(node);
+        if (!Polling.await(GONE_WITHIN, () -> !LiveMount.at(mount).knowsMember(node))) {
+            throw new UserException(
+                    "corosync.conf does not name %s any more, but it still is a member after %d s; look at 'jpmxcfs cluster status'"
+                            .formatted(node, GONE_WITHIN.toSeconds()));
+        }
+        String rest = hasFiles ? "; its files in nodes/" + node + " stay until deleted" : "";
+        json.text().println(node + " is removed" + rest);
+        json.print(new Removed(node, hasFiles));
+    }
+
+    @Command(
+            name = "leave",
+            description = {
+                "Take this member out of its cluster, to join again; it keeps the tree.",
+                "To let a node serve alone permanently, use 'jpmxcfs node separate'.",
+                "Stop the service first. Afterwards, remove the node on another member with 'jpmxcfs "
+                        + "cluster remove'."
+            },
+            footer = "  jpmxcfs cluster leave --to-local")
+    void leave(
+            @Option(
+                            names = "--to-local",
+                            required = true,
+                            description =
+                                    "Confirm that this node serves alone from now on (required).")
+                    boolean toLocal,
+            @Option(
+                            names = "--purge",
+                            description =
+                                    "Delete the files of all other nodes and their guests, and what"
+                                            + " other files say of them.")
+                    boolean purge,
+            @Mixin DataDirOption dataDir,
+            @Mixin NodeNameOption node,
+            @Mixin JsonOption json)
+            throws IOException {
+        DataDirectory data = dataDir.directory();
+        String nodeName = node.nameIn(data);
+        new NodeSeparation(Path.of("/"), data, Instant.now(), json.text()::println)
+                .leave(nodeName, purge);
+        json.text()
+                .println(
+                        "%s is a node of its own now; if other members are left, run 'jpmxcfs cluster remove %1$s' there"
+                                .formatted(nodeName));
+        json.print(new Left(nodeName, purge));
+    }
+
+    @Command(
+            name = "move-leader",
+            description = {
+                "Hand the leadership to another member, for example before maintenance.",
+                "Run it on the leader. The member with the most complete journal takes over; "
+                        + "changes wait briefly, and none is lost. Stopping the node does the same."
+            },
+            footer = "  jpmxcfs cluster move-leader /etc/pve")
+    void moveLeader(@Mixin MountPointOption mountPoint, @Mixin JsonOption json)
+            throws UserException {
+        LiveMount mount = LiveMount.served(mountPoint.path());
+        mount.ask(new Request.MoveLeader());
+        json.text().println("another member leads now");
+        json.print(new Moved(mount.status().daemon().node()));
+    }
+
+    @Command(
+            name = "recover",
+            description = {
+                "Create a new cluster from this member after a majority was lost permanently.",
+                "Stop the service first. Use the survivor with the longest journal; the other"
+                        + " nodes then join as new members."
+            },
+            footer = "  jpmxcfs cluster recover --force-new-cluster")
+    void recover(
+            @Option(
+                            names = "--force-new-cluster",
+                            required = true,
+                            description = "Confirm that the other nodes are lost (required).")
+                    boolean isForced,
+            @Mixin YesOption yes,
+            @Mixin DataDirOption dataDir,
+            @Mixin JsonOption json)
+            throws IOException {
+        dataDir.locked(data -> recover(data, yes, json));
+    }
+
+    private void recover(DataDirectory data, YesOption yes, JsonOption json) throws IOException {
+        ForcedNewCluster forced = ForcedNewCluster.of(data);
+        warn(forced.old(), forced.lastIndex(), forced.committedIndex(), json.text());
+        yes.ask("Continue?");
+        forced.carryOut(err()::println);
+        json.text()
+                .println(
+                        "%s is now a new cluster %s of its own; start it with %s, then invite the other nodes"
+                                .formatted(
+                                        forced.old().link().nodeName(),
+                                        forced.old().clusterName(),
+                                        DaemonCommands.of(data).start()));
+        json.print(
+                new Recovered(
+                        forced.old().clusterName(),
+                        forced.old().link().nodeName(),
+                        forced.lastIndex()));
+    }
+
+    private static void warn(ClusterIdentity old, long last, long committed, PrintWriter text) {
+        text.printf(
+                "A new cluster %s is made of %s alone, with its tree as of entry %d.%n",
+                old.clusterName(), old.link().nodeName(), last);
+        text.printf("- Changes that other nodes acknowledged after entry %d are lost.%n", last);
+        if (committed < last) {
+            text.printf(
+                    "- Entries after %d are kept, though they may never have been acknowledged.%n",
+                    committed);
+        }
+        text.println(
+                "- The other nodes must never run as the old cluster again: each has to leave it"
+                        + " and join this one.");
+        text.flush();
+    }
+}

@@ -1,0 +1,170 @@
+package org.jpmxcfs.fuse.cli.commands.history;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.cli.text.ChangeOutput;
+import org.jpmxcfs.fuse.cli.text.HistoryOutput;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cli.text.Terminal;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.StepListing;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.ChangeContents;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.NodeNames;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
+
+/**
+ * Prints the changes that {@code history} has selected.
+ *
+ * @param progress cleared before anything is printed
+ * @param count only so many of the newest; all if empty
+ */
+public record ChangeListing(
+        HistoryReader history, ProgressLine progress, PrintWriter out, OptionalInt count) {
+    /** How often to check that the output is still read, in steps. */
+    private static final int FLUSH_EVERY_STEPS = 1 << 10;
+
+    /** Prints a row for each object, or JSON for each change. Returns whether there was any. */
+    public boolean printChanges(ChangeQuery query, boolean isJson) throws IOException {
+        HistoryOutput output =
+                new HistoryOutput(out, isJson, query::words, history.removedVersions());
+        if (isJson) {
+            forEachExpanded(query, output::add);
+        } else {
+            forEach(query, output::add);
+        }
+        return output.finish();
+    }
+
+    private void forEachExpanded(ChangeQuery query, Predicate<Change> action) throws IOException {
+        HistoryView.Expander expander = history.view().expander(query);
+        try {
+            forEach(
+                    query,
+                    change -> {
+                        try {
+                            return action.test(expander.expand(change));
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Prints a heading and the difference of each file. Returns whether there was any. */
+    public boolean printPatches(ChangeQuery query, boolean withPrivate) throws IOException {
+        List<Change> found = new ArrayList<>();
+        forEach(query, found::add);
+        Terminal terminal = Terminal.ofOutput();
+        boolean isAskedFor = withPrivate || TreePaths.isSecret(query.subject().path());
+        BiConsumer<Change, FileDifference> print =
+                (change, file) -> {
+                    out.println(terminal.yellow(HistoryOutput.heading(change)));
+                    if (file.isSecret() && !isAskedFor) {
+                        out.println("(secret; --with-private shows it)");
+                    } else {
+                        FileDifference shown = withPrivate ? file : file.masked();
+                        shown.unified().stream().map(terminal::diffLine).forEach(out::println);
+                    }
+                    out.println();
+                };
+        return history.readPast(
+                past -> {
+                    ChangeContents.forEach(past.timeline(), found, ProgressListener.NONE, print);
+                    return !found.isEmpty();
+                });
+    }
+
+    private void forEach(ChangeQuery query, Predicate<Change> action) throws IOException {
+        Predicate<Change> print =
+                change -> {
+                    progress.clear();
+                    return action.test(change);
+                };
+        if (count.isEmpty()) {
+            history.forEachChange(query, print);
+        } else {
+            printAll(history.newestChanges(query, count.getAsInt()), print);
+        }
+    }
+
+    /**
+     * Prints the steps of files, or their saves as the released JSON has them. Returns whether
+     * there was any.
+     */
+    public boolean printSteps(
+            Subject subject, ChangeFilter filter, ChangeOutput.Form form, boolean isBySteps)
+            throws IOException {
+        requireKnown(subject);
+        RemovedVersions removed = history.removedVersions();
+        ChangeOutput output = new ChangeOutput(out, form);
+        AtomicLong printed = new AtomicLong();
+        return history.readSteps(
+                steps -> {
+                    progress.clear();
+                    NodeNames nodes = steps.nodes();
+                    Predicate<PathChange> print =
+                            step -> {
+                                Optional<String> removal =
+                                        removed.in(step.place(), step.firstIndex(), step.index())
+                                                .map(HistoryOutput::removal);
+                                output.add(step, nodes, removal.orElse(""));
+                                // The output is closed by "| head".
+                                return printed.incrementAndGet() % FLUSH_EVERY_STEPS != 0
+                                        || !out.checkError();
+                            };
+                    StepListing listing =
+                            new StepListing(
+                                    steps,
+                                    subject.path(),
+                                    filter,
+                                    step -> subject.mayHave(step.index()),
+                                    isBySteps);
+                    if (count.isEmpty()) {
+                        listing.forEach(print);
+                    } else {
+                        printAll(listing.newest(count.getAsInt()), print);
+                    }
+                    output.print();
+                    return printed.get() > 0;
+                });
+    }
+
+    private static <T> void printAll(List<T> items, Predicate<T> print) {
+        for (T item : items) {
+            if (!print.test(item)) {
+                return;
+            }
+        }
+    }
+
+    /** Refuses a path that nothing has ever changed. */
+    public void requireKnown(Subject subject) throws IOException {
+        boolean isNamedPath = subject instanceof Subject.OfPath && !subject.path().isEmpty();
+        if (isNamedPath && !history.readSteps(steps -> steps.knows(subject.path()))) {
+            throw new UserException(
+                    "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history'"
+                            .formatted(Printable.path(subject.path())));
+        }
+    }
+}

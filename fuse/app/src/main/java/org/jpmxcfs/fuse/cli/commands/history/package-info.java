@@ -1,0 +1,2 @@
+/** The listings behind the command {@code history}. */
+package org.jpmxcfs.fuse.cli.commands.history;

@@ -1,0 +1,253 @@
+package org.jpmxcfs.fuse.cli.commands.service;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Step;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.machine.ProgramRun;
+import org.jpmxcfs.fuse.machine.systemd.BareDirectory;
+import org.jpmxcfs.fuse.machine.systemd.Diversion;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
+import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.UserException;
+
+/** The steps of which {@link NodeSwitch} makes its plans. Each can be repeated. */
+final class SwitchSteps {
+    // In a Corosync cluster, changes can wait for half a minute after a start.
+    private static final Duration READY_WITHIN = Duration.ofSeconds(60);
+
+    private final Path root;
+    private final Systemctl systemctl;
+    private final ServiceUnit service;
+    private final ServiceUnit observer;
+    private final Consumer<String> notices;
+
+    SwitchSteps(Path root, Consumer<String> notices) {
+        this.root = root;
+        this.notices = notices;
+        systemctl = new Systemctl(root);
+        service = new ServiceUnit(root, ServiceUnit.NAME);
+        observer = new ServiceUnit(root, ServiceUnit.OBSERVER);
+    }
+
+    Step writeService(String options) {
+        return new Step(
+                "install " + ServiceUnit.NAME + suffix(options),
+                () -> {
+                    if (!options.equals(service.options())) {
+                        service.setOptions(options);
+                    }
+                    service.write();
+                });
+    }
+
+    /** Stored options mean that the way back starts the observer again. */
+    Step forgetObserver() {
+        return new Step("remove the options of a former observer", observer::removeOptions);
+    }
+
+    Step enableService() {
+        return new Step(
+                "enable %s, also under the name %s".formatted(ServiceUnit.NAME, ServiceUnit.ALIAS),
+                () -> {
+                    systemctl.enable(ServiceUnit.NAME);
+                    new BareDirectory(root).protect();
+                });
+    }
+
+    Step divert() {
+        return new Step(
+                "let %s run jpmxcfs, and keep the original as %s"
+                        .formatted(Diversion.NAME, Diversion.ASIDE),
+                () -> new Diversion(root).make(service.program()));
+    }
+
+    Step startService(MountState before) {
+        return new Step(
+                "start jpmxcfs, and check that it serves",
+                () -> {
+                    boolean hasIpc = !UnitOptions.parse(service.options()).has("--no-ipc");
+                    start(ServiceUnit.NAME, before, () -> isServiceAnswering(hasIpc));
+                });
+    }
+
+    private static boolean isServiceAnswering(boolean hasIpc) {
+        try {
+            LiveMount mount = LiveMount.at(NodeConfig.Mount.POINT_OF_SYSTEM);
+            return !mount.isObserved() && (!hasIpc || mount.status().ipc() != null);
+        } catch (UserException notYet) {
+            return false;
+        }
+    }
+
+    Step stopService() {
+        return new Step(
+                "stop jpmxcfs",
+                () -> {
+                    // The guard detaches a dead mount before it ends.
+                    systemctl.stop(ServiceUnit.NAME);
+                    systemctl.stop(ServiceUnit.GUARD);
+                });
+    }
+
+    /** pmxcfs reads only the database, which lacks the last changes after a crash of jpmxcfs. */
+    Step completeDatabase() {
+        return new Step(
+                "make sure that config.db has all changes",
+                () -> {
+                    try {
+                        if (!DataDirLock.isTaken(DataDirectory.OF_SYSTEM)) {
+                            StoppedNode.completeDatabase(DataDirectory.OF_SYSTEM, notices);
+                        }
+                    } catch (IOException failed) {
+                        // The way back must also be open where jpmxcfs cannot read its data.
+                        notices.accept(
+                                "config.db may lack the newest changes, which stay in the journal: "
+                                        + FailureText.of(failed));
+                    }
+                });
+    }
+
+    /** The diversion goes first: with it, a boot would run jpmxcfs from the unit of pmxcfs. */
+    Step disableService() {
+        boolean hasPmxcfs = ServiceUnit.hasPmxcfs(root);
+        return new Step(
+                "disable " + ServiceUnit.NAME + (hasPmxcfs ? ", and enable pmxcfs" : ""),
+                () -> {
+                    new Diversion(root).undo();
+                    new BareDirectory(root).release();
+                    if (service.file().isPresent()) {
+                        systemctl.require("disable", ServiceUnit.NAME);
+                    }
+                    if (hasPmxcfs) {
+                        systemctl.enable(ServiceUnit.ALIAS);
+                    }
+                });
+    }
+
+    /** Leaves the service with these options, and without a unit outside the package. */
+    Step deleteService(String options) {
+        return new Step(
+                "uninstall " + ServiceUnit.NAME,
+                () -> {
+                    if (!options.equals(service.options())) {
+                        service.setOptions(options);
+                    }
+                    service.delete();
+                    systemctl.reload();
+                });
+    }
+
+    Step stopPmxcfs() {
+        return new Step(
+                "stop pmxcfs",
+                () -> {
+                    systemctl.stop(ServiceUnit.ALIAS);
+                    if (DataDirLock.isTakenByPmxcfs(DataDirectory.OF_SYSTEM)) {
+                        throw new UserException(
+                                "pmxcfs still runs after 'systemctl stop pve-cluster': stop it with 'killall pmxcfs'");
+                    }
+                });
+    }
+
+    Step startPmxcfs(MountState before) {
+        return new Step(
+                "start pmxcfs, and check that it serves",
+                () -> start(ServiceUnit.ALIAS, before, () -> true));
+    }
+
+    Step disableObserver() {
+        return new Step(
+                "stop and disable the observer; jpmxcfs continues its history",
+                () -> {
+                    systemctl.stop(ServiceUnit.OBSERVER);
+                    systemctl.require("disable", ServiceUnit.OBSERVER);
+                });
+    }
+
+    /** Stores the options early, so that a repeated command finds them. */
+    Step keepObserverOptions(String options) {
+        return new Step(
+                "give the observer its options" + (options.isEmpty() ? "" : ": " + options),
+                () -> {
+                    if (!observer.hasOptions() || !options.equals(observer.options())) {
+                        observer.setOptions(options);
+                    }
+                });
+    }
+
+    Step startObserver() {
+        return new Step(
+                "start the observer, which continues the history",
+                () -> {
+                    observer.write();
+                    systemctl.enable(ServiceUnit.OBSERVER);
+                    if (systemctl.isRunning()) {
+                        Instant began = Instant.now();
+                        if (systemctl.run("restart", ServiceUnit.OBSERVER).status() != 0) {
+                            throw failedStart(ServiceUnit.OBSERVER, began);
+                        }
+                    }
+                });
+    }
+
+    /** Starts a unit, and waits until the mount is at least as good as before the switch. */
+    private void start(String unit, MountState before, BooleanSupplier isAnswering)
+            throws IOException {
+        Instant began = Instant.now();
+        systemctl.run("reset-failed", unit);
+        if (systemctl.run("start", unit).status() != 0) {
+            throw failedStart(unit, began);
+        }
+        if (!Polling.await(
+                READY_WITHIN,
+                () -> MountState.read() != MountState.ABSENT && isAnswering.getAsBoolean())) {
+            throw notReady(unit, "does not serve /etc/pve and Proxmox's tools");
+        }
+        if (before == MountState.WRITABLE
+                && !Polling.await(READY_WITHIN, () -> MountState.read() == before)) {
+            throw notReady(unit, "has no quorum");
+        }
+    }
+
+    private static UserException notReady(String unit, String fault) {
+        return new UserException(
+                "%s %s after %d s: see 'journalctl -u %1$s'"
+                        .formatted(unit, fault, READY_WITHIN.toSeconds()));
+    }
+
+    private static UserException failedStart(String unit, Instant began) throws IOException {
+        ProgramRun log =
+                ProgramRun.of(
+                        List.of(
+                                "journalctl",
+                                "_SYSTEMD_UNIT=" + unit,
+                                "--since=@" + began.getEpochSecond(),
+                                "--priority=err",
+                                "--output=cat",
+                                "--quiet"));
+        String reason =
+                log.text()
+                        .lines()
+                        .findFirst()
+                        .map(line -> " (" + line.replaceFirst("^jpmxcfs: ", "") + ")")
+                        .orElse("");
+        return new UserException(
+                "%s does not start%s: see 'journalctl -u %1$s'".formatted(unit, reason));
+    }
+
+    private static String suffix(String options) {
+        return options.isEmpty() ? "" : " with " + options;
+    }
+}

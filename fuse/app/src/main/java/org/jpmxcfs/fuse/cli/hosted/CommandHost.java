@@ -1,0 +1,143 @@
+package org.jpmxcfs.fuse.cli.hosted;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.historyprocess.NodeView;
+import org.jpmxcfs.fuse.status.ProgramVersion;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+
+/**
+ * Runs {@link ReadingCommand}s in the history process, one at a time and within limits. It either
+ * returns the whole output, or refuses: then the launcher starts Java, which also reports each
+ * error.
+ */
+public final class CommandHost implements Handlers.Handler<Request.Run, Request.Output> {
+    private static final Logger LOG = LoggerFactory.getLogger(CommandHost.class);
+
+    /** After more time, a start of Java would have been faster. The launcher waits 2 s. */
+    public static final Duration TIME_LIMIT = Duration.ofMillis(1_500);
+
+    private static final int WAITING_MAX = 3;
+    private static final Path TIME_ZONE = Path.of("/etc/localtime");
+
+    private final Program program;
+    private final NodeView node;
+    private final Duration timeLimit;
+    private final ExecutorService thread = DaemonThreads.pool("command", 1, WAITING_MAX);
+    private final Optional<Path> zoneAtStart = zone();
+
+    /** Makes the command line that knows the command with these words. */
+    @FunctionalInterface
+    public interface Program {
+        CommandLine commandLineFor(PrintWriter out, PrintWriter err, String... words);
+    }
+
+    /** The time limit of a command includes its wait for others. */
+    public CommandHost(Program program, NodeView node, Duration timeLimit) {
+        this.program = program;
+        this.node = node;
+        this.timeLimit = timeLimit;
+    }
+
+    @Override
+    public Request.Output handle(Request.Run request) throws RefusedException {
+        requireSameResult(request);
+        long deadlineNanos = System.nanoTime() + timeLimit.toNanos();
+        try {
+            Future<Request.Output> output = thread.submit(() -> run(request, deadlineNanos));
+            return output.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException busy) {
+            throw refusal("other commands are waiting");
+        } catch (TimeoutException late) {
+            throw refusal("it takes too long"); // it ends at its next progress or output
+        } catch (ExecutionException failed) {
+            LOG.debug("not run in the history process: {}", request.words(), failed.getCause());
+            throw refusal(
+                    failed.getCause() instanceof Exception cause
+                            ? FailureText.of(cause)
+                            : failed.getCause().toString());
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw refusal("it stops");
+        }
+    }
+
+    /** Refuses if a process of its own could print something else. */
+    private void requireSameResult(Request.Run request) throws RefusedException {
+        if (!request.build().equals(ProgramVersion.build())) {
+            throw refusal("it is of another build");
+        }
+        // Java reads the zone once.
+        if (System.getenv("TZ") != null || !zone().equals(zoneAtStart)) {
+            throw refusal("it has another time zone than the system");
+        }
+        if (request.words().stream().anyMatch(word -> word.startsWith("@"))) {
+            throw refusal("it has arguments in a file");
+        }
+    }
+
+    private static Optional<Path> zone() {
+        try {
+            return Optional.of(TIME_ZONE.toRealPath());
+        } catch (IOException none) {
+            return Optional.empty();
+        }
+    }
+
+    private Request.Output run(Request.Run request, long deadlineNanos) throws Exception {
+        try (HostedRun run = HostedRun.begin(request, node, deadlineNanos)) {
+            run.requireTime(); // it may have waited too long
+            int exitStatus = execute(request, run);
+            if (!run.obstacle().isEmpty()) {
+                throw new HostedRun.Declined(run.obstacle());
+            }
+            return run.output(exitStatus);
+        }
+    }
+
+    private int execute(Request.Run request, HostedRun run) throws Exception {
+        PrintWriter out = new PrintWriter(run.out(), false, StandardCharsets.UTF_8);
+        PrintWriter err = new PrintWriter(run.err(), false, StandardCharsets.UTF_8);
+        String[] words = request.words().toArray(String[]::new);
+        CommandLine line = program.commandLineFor(out, err, words);
+        line.registerConverter(Path.class, HostedRun.workingDirectory()::resolve);
+        List<CommandLine> given = line.parseArgs(words).asCommandLineList();
+        Object command = given.get(given.size() - 1).getCommand();
+        boolean wantsHelp =
+                given.stream()
+                        .anyMatch(
+                                one -> one.isUsageHelpRequested() || one.isVersionHelpRequested());
+        if (wantsHelp || !(command instanceof ReadingCommand reading && reading.onlyReads())) {
+            throw new HostedRun.Declined("it is no command that only reads");
+        }
+        int exitStatus = (Integer) ((Callable<?>) command).call();
+        out.flush();
+        err.flush();
+        return exitStatus;
+    }
+
+    private static RefusedException refusal(String reason) {
+        return new RefusedException(
+                "the history process does not run this command: " + reason,
+                "run it in a process of its own");
+    }
+}

@@ -1,0 +1,400 @@
+package org.jpmxcfs.fuse.cli.options;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
+import org.jpmxcfs.fuse.control.ControlClient;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DaemonCommands;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.MountedFiles;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.DaemonWait;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
+
+/** A mount on this machine, or the place of a daemon without one, and the status of its daemon. */
+public record LiveMount(Path point, NodeStatus status) {
+    // A daemon that is stopped or stuck leaves its readers waiting in the kernel.
+    private static final Duration ANSWER_WITHIN = Request.ANSWER_WITHIN;
+
+    /**
+     * All mounts of this machine: a silent daemon is slow or stuck, a denied one is another user's.
+     */
+    public record All(List<LiveMount> live, List<Path> silent, List<Path> dead, List<Path> denied) {
+        public All() {
+            this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        }
+
+        /** The mount at the system's mount point, otherwise the only one apart from past states. */
+        public Optional<LiveMount> main() {
+            List<LiveMount> present =
+                    live.stream().filter(mount -> !mount.status.isPast()).toList();
+            return live.stream()
+                    .filter(mount -> mount.point.equals(NodeConfig.Mount.POINT_OF_SYSTEM))
+                    .findFirst()
+                    .or(() -> present.stream().filter(mount -> present.size() == 1).findFirst());
+        }
+    }
+
+    /** A mount for commands that change the node itself; fails if pmxcfs serves it. */
+    public static LiveMount served(Path point) throws UserException {
+        LiveMount mount = at(point);
+        if (mount.isObserved()) {
+            throw new UserException(
+                    "%s: pmxcfs serves this node, and jpmxcfs only observes it: use Proxmox's own tools, or let jpmxcfs serve it with 'jpmxcfs service install'"
+                            .formatted(point));
+        }
+        return mount;
+    }
+
+    /** The mount at a given mount point; for null the default mount, otherwise the system's. */
+    public static LiveMount atOrDefault(Path given) throws UserException {
+        if (given != null) {
+            return at(given.toAbsolutePath().normalize());
+        }
+        Optional<LiveMount> usual = defaultMount();
+        return usual.isPresent() ? usual.get() : at(NodeConfig.Mount.POINT_OF_SYSTEM);
+    }
+
+    /**
+     * The mount that a command uses if none is given: the one that contains the working directory,
+     * otherwise the system's, otherwise the only one. Fails if it could be one of several.
+     */
+    static Optional<LiveMount> defaultMount() throws UserException {
+        Optional<Path> around = MountPoints.above(HostedRun.workingDirectory());
+        if (around.isEmpty()) {
+            around = DataDirLock.mountPoint(DataDirectory.OF_SYSTEM);
+        }
+        if (around.isEmpty()) {
+            around =
+                    DataDirLock.mountPoint(DataDirectory.OBSERVED).filter(DaemonSockets::hasDaemon);
+        }
+        return around.isPresent() ? Optional.of(at(around.get())) : only(all());
+    }
+
+    /** Whether this machine has the history of an observer, and none of a node. */
+    public static boolean isSystemObserved() {
+        return Files.isDirectory(DataDirectory.OBSERVED.journal())
+                && Files.notExists(DataDirectory.OF_SYSTEM.journal());
+    }
+
+    /** Whether pmxcfs answers here: its mount has the same special files, but for our status. */
+    public static boolean isPmxcfsAt(Path point) {
+        return Files.exists(point.resolve(".version"))
+                && Files.notExists(point.resolve(MountPoints.STATUS_FILE));
+    }
+
+    /** Whether the system's mount belongs to pmxcfs, so that our daemon there is an observer. */
+    public static boolean isLeftToPmxcfs() {
+        return DataDirLock.isTakenByPmxcfs(DataDirectory.OF_SYSTEM)
+                || DaemonCommands.of(DataDirectory.OF_SYSTEM).isPmxcfs()
+                || (isSystemObserved() && !ServiceUnit.isInPlaceOfPmxcfs());
+    }
+
+    /** What to do where no observer answers. Mounting jpmxcfs would take the place of pmxcfs. */
+    public static String observerAdvice() {
+        return Files.exists(NodeConfig.Mount.POINT_OF_SYSTEM.resolve(".version"))
+                ? observerStart()
+                : "pmxcfs and its observer are not running; start them with %s and %s"
+                        .formatted(
+                                DaemonCommands.ofPmxcfs().start(),
+                                DaemonCommands.ofObserver().start());
+    }
+
+    private static String observerStart() {
+        return "the observer is not running; start it with " + DaemonCommands.ofObserver().start();
+    }
+
+    /** The only live mount of these, apart from past states. */
+    static Optional<LiveMount> only(All mounts) throws UserException {
+        if (!mounts.denied().isEmpty()) {
+            throw denial(mounts.denied().get(0));
+        }
+        if (!mounts.silent().isEmpty()) {
+            throw new UserException(
+                    "%s: its daemon does not answer in time; choose a node with --data-dir"
+                            .formatted(mounts.silent().get(0)));
+        }
+        // A past state is mounted beside the live one, from the same directory.
+        Map<String, LiveMount> byDataDir = new LinkedHashMap<>();
+        mounts.live().stream()
+                .filter(mount -> !mount.status.isPast())
+                .forEach(mount -> byDataDir.put(mount.status.daemon().dataDir(), mount));
+        if (byDataDir.size() > 1) {
+            throw new UserException(
+                    "several daemons are at work, with data in %s: choose one with --data-dir"
+                            .formatted(String.join(", ", byDataDir.keySet())));
+        }
+        return byDataDir.values().stream().findFirst();
+    }
+
+    /** Finds all mounts, and the daemon of the system without one, and asks them. */
+    public static All all() throws UserException {
+        All all = new All();
+        List<Path> points;
+        try {
+            points = new ArrayList<>(MountPoints.ours());
+        } catch (IOException unreadable) {
+            throw new UserException(FailureText.of(unreadable), unreadable);
+        }
+        Path usual = NodeConfig.Mount.POINT_OF_SYSTEM;
+        if (!points.contains(usual) && DaemonSockets.hasDaemon(usual)) {
+            points.add(usual); // a witness or standby
+        }
+        for (Path point : points) {
+            try {
+                LiveMount mount = at(point);
+                // Seen through another mount, such as a bind mount, it is not this one.
+                if (mount.status.daemon().mountPoint().equals(point.toString())) {
+                    all.live().add(mount);
+                }
+            } catch (UserException failed) {
+                // Other failures are ignored, because the table also lists file systems of other
+                // programs.
+                if (failed.getCause() != null && MountPoints.isDisconnection(failed.getCause())) {
+                    all.dead().add(point);
+                } else if (isLate(failed)) {
+                    all.silent().add(point);
+                } else if (isDenied(failed)) {
+                    all.denied().add(point);
+                }
+            }
+        }
+        return all;
+    }
+
+    /** The mount at a mount point, whose daemon must answer in time; see {@link DaemonWait}. */
+    public static LiveMount at(Path point) throws UserException {
+        try {
+            return new LiveMount(point, statusAt(point));
+        } catch (IOException failed) {
+            throw failure(point, failed);
+        }
+    }
+
+    private static NodeStatus statusAt(Path point) throws IOException {
+        Optional<HostedRun> hosted = HostedRun.current();
+        if (hosted.isPresent()) {
+            hosted.get().requireOwn(point);
+            return hosted.get().ask(new Request.Status());
+        }
+        // The socket comes first: no signal ends the wait for a mount whose daemon is stuck.
+        Optional<NodeStatus> answered = statusBySocket(point);
+        if (answered.isPresent() && !answered.get().daemon().hasMount()) {
+            return answered.get();
+        }
+        try {
+            return statusByFile(point); // it proves that the mount is there, and answers
+        } catch (NoSuchFileException notMounted) {
+            if (answered.isPresent()) {
+                throw notMounted; // it was unmounted, and has not ended yet
+            }
+            return ControlClient.ask(point, new Request.Status()); // an older one without a mount
+        }
+    }
+
+    private static Optional<NodeStatus> statusBySocket(Path point) throws SocketTimeoutException {
+        try {
+            return DaemonSockets.isServed(DaemonSockets.of(point))
+                    ? Optional.of(ControlClient.ask(point, new Request.Status()))
+                    : Optional.empty();
+        } catch (SocketTimeoutException late) {
+            throw late;
+        } catch (IOException stopping) {
+            return Optional.empty(); // its mount may wait for the next daemon
+        }
+    }
+
+    private static NodeStatus statusByFile(Path point) throws IOException {
+        byte[] json =
+                DaemonWait.call(
+                        DaemonSockets.of(point),
+                        ANSWER_WITHIN,
+                        () -> Files.readAllBytes(point.resolve(MountPoints.STATUS_FILE)));
+        return StatusJson.find(json, NodeStatus.class)
+                .orElseThrow(
+                        () ->
+                                new UserException(
+                                        point
+                                                + ": what is mounted here is another version of jpmxcfs"));
+    }
+
+    private static UserException silence(Path point, Duration waited, SocketTimeoutException late) {
+        // Beside an observer, the mount is that of pmxcfs, and must stay.
+        boolean isObserver =
+                point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
+                        && DataDirLock.isTakenByPmxcfs(DataDirectory.OF_SYSTEM);
+        String daemon = point + (isObserver ? ": the observer " : ": its daemon ");
+        if (late instanceof DaemonWait.SlowException) {
+            return new UserException(daemon + late.getMessage(), late);
+        }
+        String finding =
+                late instanceof DaemonWait.HungException
+                        ? late.getMessage()
+                        : "does not answer within %d s, and may only be slow; check the load and the disks of this machine"
+                                .formatted(waited.toSeconds());
+        String remedy =
+                isObserver
+                        ? "run " + DaemonCommands.ofObserver().restart()
+                        : "kill it, and run " + DaemonCommands.at(point).start();
+        return new UserException(daemon + finding + "; if it stays so, " + remedy, late);
+    }
+
+    private static UserException failure(Path point, IOException cause) {
+        if (cause instanceof UserException known) {
+            return known;
+        }
+        if (cause instanceof SocketTimeoutException late) {
+            return silence(point, ANSWER_WITHIN, late);
+        }
+        if ((cause instanceof NoSuchFileException || MountPoints.isDisconnection(cause))
+                && point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
+                && isLeftToPmxcfs()) {
+            return new UserException(point + ": " + observerAdvice(), cause);
+        }
+        if (cause instanceof NoSuchFileException && isPmxcfsAt(point)) {
+            return new UserException(point + ": " + observerStart(), cause);
+        }
+        if (cause instanceof NoSuchFileException) {
+            return new UserException(
+                    "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and %s adds this one"
+                            .formatted(point, DaemonCommands.at(point).start()),
+                    cause);
+        }
+        if (MountPoints.isDisconnection(cause)) {
+            return new UserException(
+                    "%s: the daemon of this mount has died; mount it again with %s"
+                            .formatted(point, DaemonCommands.at(point).start()),
+                    cause);
+        }
+        if (cause instanceof AccessDeniedException) {
+            return denial(point);
+        }
+        return new UserException(FailureText.of(cause), cause);
+    }
+
+    public static UserException denial(Path point) {
+        return new UserException(
+                point + ": this user may not read the status of this mount; run it as root",
+                new AccessDeniedException(point.toString()));
+    }
+
+    public static boolean isDenied(UserException failed) {
+        return failed.getCause() instanceof AccessDeniedException;
+    }
+
+    public static boolean isLate(UserException failed) {
+        return failed.getCause() instanceof SocketTimeoutException;
+    }
+
+    /** How its daemon is stopped and started. */
+    public DaemonCommands commands() {
+        return DaemonCommands.ofProcess(status.daemon().processId(), ownPoint(), data());
+    }
+
+    public boolean knowsMember(String name) {
+        return status.order().members().stream().anyMatch(member -> member.name().equals(name));
+    }
+
+    /** Whether pmxcfs serves the tree, and the daemon only follows it. */
+    public boolean isObserved() {
+        return status.order().mode() == OrderStatus.Mode.OBSERVER;
+    }
+
+    /** What a healthy daemon does, in one word. */
+    public String activity() {
+        return isObserved() ? "recording" : "serving";
+    }
+
+    /** The files of the tree; a witness or standby has none, only a bare directory. */
+    public SharedFiles files() throws UserException {
+        if (!isObserved() && !MountPoints.isMounted(point) && isWithoutMount()) {
+            throw new UserException(
+                    "this member of the cluster has no mount: run the command on a node that has one");
+        }
+        return HostedRun.current().map(HostedRun::files).orElseGet(() -> new MountedFiles(point));
+    }
+
+    private boolean isWithoutMount() {
+        Boolean hasMount = status.daemon().hasMount();
+        return hasMount == null
+                ? DaemonSockets.isServed(DaemonSockets.ofOlderDaemon(point))
+                : !hasMount;
+    }
+
+    public DataDirectory data() {
+        return new DataDirectory(Path.of(status.daemon().dataDir()));
+    }
+
+    /** Whether this user may send requests to the daemon, and it is no older one. */
+    public boolean takesRequests() {
+        return HostedRun.current().isPresent()
+                || (status.socket() != null
+                        && DaemonSockets.isServed(DaemonSockets.of(ownPoint())));
+    }
+
+    /** The point may be a link, a bind mount or a further mount of the daemon. */
+    private Path ownPoint() {
+        return Path.of(status.daemon().mountPoint());
+    }
+
+    /**
+     * Sends a request to the daemon, and returns the result.
+     *
+     * @throws RefusedException with the daemon's reason and remedy
+     */
+    public <R extends Record> R ask(Request<R> request) throws UserException {
+        if (status.isPast()) {
+            throw new RefusedException(
+                    point + " shows a past state", "name the mount of the running node");
+        }
+        try {
+            Optional<HostedRun> hosted = HostedRun.current();
+            return hosted.isPresent()
+                    ? hosted.get().ask(request)
+                    : ControlClient.ask(ownPoint(), request);
+        } catch (AccessDeniedException denied) {
+            throw new UserException(
+                    point + ": only root may ask this of the daemon; run it as root", denied);
+        } catch (SocketTimeoutException late) {
+            throw silence(point, request.answerWithin(), late);
+        } catch (IOException failed) {
+            throw failure(point, failed);
+        }
+    }
+
+    /**
+     * Makes the daemon that uses a data directory write its newest changes to the database. A
+     * daemon that stops leaves nothing unwritten, so without one there is nothing to do.
+     */
+    public static void flush(DataDirectory data) throws UserException {
+        Optional<Path> point = DataDirLock.mountPoint(data);
+        if (point.isEmpty()) {
+            return;
+        }
+        LiveMount mount = at(point.get());
+        if (mount.data().equals(data)) {
+            mount.ask(new Request.Flush());
+        }
+    }
+}

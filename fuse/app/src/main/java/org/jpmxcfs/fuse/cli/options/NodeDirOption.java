@@ -1,0 +1,51 @@
+package org.jpmxcfs.fuse.cli.options;
+
+import java.nio.file.Path;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine.Option;
+
+/** The data directory that a command looks into: by default that of a mount. */
+public final class NodeDirOption {
+    @Option(
+            names = DataDirOption.NAME,
+            paramLabel = "DIR",
+            description =
+                    "Directory of database and journal (default: that of the mount you are in, or of"
+                            + " the only one, else "
+                            + DataDirOption.OF_SYSTEM
+                            + ").")
+    private Path path; // null when it was not given
+
+    private DataDirectory found; // null before the first call of find()
+
+    public DataDirectory find() throws UserException {
+        if (found == null) {
+            found = DataDirOption.find(path);
+        }
+        return found;
+    }
+
+    public DataDirectory withJournal() throws UserException {
+        return DataDirOption.requireJournal(find());
+    }
+
+    /** The directory with the history of a path, which may lie in a mount. */
+    public DataDirectory withJournalOf(TreePath about) throws UserException {
+        return path == null && about.mount() != null
+                ? DataDirOption.requireJournal(about.mount().data())
+                : withJournal();
+    }
+
+    /** The directory with the present tree. That of a stopped observer has an older one. */
+    public DataDirectory withDatabase() throws UserException {
+        DataDirectory data = find();
+        boolean isOutdated =
+                path == null
+                        && data.equals(DataDirectory.OBSERVED)
+                        && DataDirLock.mountPoint(data).filter(DaemonSockets::hasDaemon).isEmpty();
+        return DataDirOption.requireDatabase(isOutdated ? DataDirectory.OF_SYSTEM : data);
+    }
+}

@@ -1,0 +1,63 @@
+package org.jpmxcfs.fuse.cli.text;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jpmxcfs.fuse.machine.logging.JournalStream;
+import org.jpmxcfs.log.util.FailureText;
+import picocli.CommandLine;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Reports the failure of a command as one line on standard error. */
+public final class ErrorLines implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    @Override
+    public int handleParseException(ParameterException trouble, String[] args) {
+        CommandLine command = trouble.getCommandLine();
+        print(
+                command.getErr(),
+                "%s; see '%s --help'"
+                        .formatted(describe(trouble), command.getCommandSpec().qualifiedName()));
+        return CommandLine.ExitCode.USAGE;
+    }
+
+    @Override
+    public int handleExecutionException(
+            Exception trouble, CommandLine command, ParseResult parsed) {
+        PrintWriter err = command.getErr();
+        if (trouble instanceof IOException || trouble instanceof UncheckedIOException) {
+            print(err, FailureText.of(trouble));
+        } else {
+            // Only for a defect of this program, the reader needs the stack.
+            print(err, "internal error, please report it with the lines below: " + trouble);
+            trouble.printStackTrace(err);
+            err.flush();
+        }
+        return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private static String describe(ParameterException trouble) {
+        if (!(trouble instanceof UnmatchedArgumentException unmatched)) {
+            return FailureText.oneLine(trouble.getMessage())
+                    .replaceFirst("cannot convert (.*) to Pattern .*?: ", "$1 is no pattern: ")
+                    .replaceFirst("positional parameter at index \\S+ \\((\\S+)\\)", "$1")
+                    .replaceFirst("is not (an int|a long)$", "is not a whole number")
+                    .replaceFirst("^Missing required subcommand$", "a command is missing");
+        }
+        boolean wantsCommand = !trouble.getCommandLine().getSubcommands().isEmpty();
+        String kind =
+                unmatched.isUnknownOption() ? "option" : wantsCommand ? "command" : "argument";
+        String line = "unknown " + kind + " '" + unmatched.getUnmatched().get(0) + "'";
+        List<String> alike = unmatched.getSuggestions();
+        return alike.isEmpty() ? line : line + " (did you mean '" + alike.get(0) + "'?)";
+    }
+
+    private static void print(PrintWriter err, String line) {
+        err.println(JournalStream.error("jpmxcfs: " + line));
+        err.flush();
+    }
+}

@@ -1,0 +1,120 @@
+package org.jpmxcfs.fuse.cli.text;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.audit.RedactedEntries.Redacted;
+import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
+import org.jpmxcfs.fuse.history.view.ChangeJson;
+import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+
+/**
+ * Prints changes of objects: a table with a row for each object, or a JSON object for each change.
+ */
+public final class HistoryOutput {
+    /** Changes to print at once, in aligned columns. */
+    private static final int CHANGES_MAX = 4 << 10;
+
+    private final PrintWriter out;
+    private final boolean isJson;
+    private final Function<Change, List<Line>> words;
+    private final RemovedVersions removed;
+    private final TextTable table = new TextTable("CHANGE", "NAME", "TIME", "BY", "OBJECT", "WHAT");
+    private long count;
+
+    public HistoryOutput(
+            PrintWriter out,
+            boolean isJson,
+            Function<Change, List<Line>> words,
+            RemovedVersions removed) {
+        this.out = out;
+        this.isJson = isJson;
+        this.words = words;
+        this.removed = removed;
+    }
+
+    /** Adds a change. Returns false once nobody reads the output, as after {@code | head}. */
+    public boolean add(Change change) {
+        ChangeHead head = change.head();
+        Optional<String> removal =
+                change.files().stream()
+                        .flatMap(
+                                file ->
+                                        removed
+                                                .in(
+                                                        file.path(),
+                                                        file.indexBefore() + 1,
+                                                        file.indexAfter())
+                                                .stream())
+                        .findFirst()
+                        .map(HistoryOutput::removal);
+        if (isJson) {
+            ObjectNode json = ChangeJson.of(change, words.apply(change));
+            removal.ifPresent(text -> json.put("contentRemoved", text));
+            out.println(json);
+        } else {
+            String note = removal.map(text -> "  (content removed " + text + ")").orElse("");
+            for (Line line : words.apply(change)) {
+                table.add(
+                        List.of(
+                                Long.toString(head.number()),
+                                name(head),
+                                time(head),
+                                head.author(),
+                                line.object(),
+                                line.what() + note));
+            }
+        }
+        count++;
+        if (count % CHANGES_MAX != 0) {
+            return true;
+        }
+        finish();
+        return !out.checkError();
+    }
+
+    /** Prints what is left. Returns whether there was any change. */
+    public boolean finish() {
+        if (count > 0 && !isJson) {
+            table.print(out);
+        }
+        return count > 0;
+    }
+
+    /** One line above the difference of a file. */
+    public static String heading(Change change) {
+        ChangeHead head = change.head();
+        return "%d  %s  %s  %s on %s  %s"
+                .formatted(
+                        head.number(),
+                        name(head),
+                        Facts.timeOfMillis(head.timeMillis()),
+                        head.by().isKnown() ? head.author() : AuthorText.UNKNOWN,
+                        head.node(),
+                        ChangeWords.atLeastOne(change).stream()
+                                .map(Line::toString)
+                                .collect(Collectors.joining("; ")));
+    }
+
+    /** Who removed a content from the history, and when. */
+    public static String removal(Redacted by) {
+        return "by %s on %s, %s"
+                .formatted(by.user(), by.node(), Facts.timeOfMillis(by.timeMillis()));
+    }
+
+    public static String name(ChangeHead head) {
+        return head.name().map(ChangeName::toString).orElse("-");
+    }
+
+    public static String time(ChangeHead head) {
+        return ChangeOutput.shortTime(head.timeMillis());
+    }
+}

@@ -1,0 +1,83 @@
+package org.jpmxcfs.fuse.cli.text;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.undo.UndoReport;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.UserException;
+
+/**
+ * Shows the plan of an undo, asks, has it carried out, and says how it ended.
+ *
+ * @param isJson whether standard output gets JSON, and people read standard error
+ */
+public record UndoDialogue(
+        PrintWriter out, PrintWriter err, boolean isJson, boolean isDry, Question question) {
+    /** Returns only if the answer is yes. */
+    @FunctionalInterface
+    public interface Question {
+        void ask(String text) throws UserException;
+    }
+
+    /** Fails unless all selected changes are undone, or would be. */
+    public void run(UndoPlan plan, NodeStatus node) throws IOException {
+        PrintWriter people = isJson ? err : out;
+        UndoReport report = UndoReport.preview(plan);
+        if (!plan.isEmpty()) {
+            report.changes().forEach(change -> people.println(heading(change)));
+        }
+        new PlanOutput(people).preview(report.items(), report.notes(), report.findings());
+        report.skipped().forEach(one -> people.println(heading(one) + ", stays: " + one.reason()));
+        people.flush();
+        if (plan.isEmpty()) {
+            report = plan.carryOut(report, Processes.self(), UndoPlan.numberedBy(node));
+            people.println(
+                    plan.skipped().isEmpty()
+                            ? "Nothing to do: no such change is in effect."
+                            : "Nothing was changed.");
+        } else if (isDry) {
+            people.println("This was a dry run: nothing was changed.");
+        } else {
+            question.ask(plan.changes().size() > 1 ? "Undo them?" : "Undo it?");
+            report = plan.carryOut(report, Processes.self(), UndoPlan.numberedBy(node));
+            if (report.done()) {
+                people.println("Done.");
+            }
+            report.remarks().forEach(remark -> people.println("Note: " + remark));
+        }
+        people.flush();
+        if (isJson) {
+            out.println(StatusJson.tree(report));
+        }
+        requireWhole(report);
+    }
+
+    private static void requireWhole(UndoReport report) throws UserException {
+        if (report.trouble() != null && report.written().isEmpty()) {
+            throw new UserException("not undone: " + report.trouble());
+        } else if (report.trouble() != null) {
+            throw new UserException(
+                    "stopped after %s, and the same command continues: %s"
+                            .formatted(
+                                    Plural.of(report.written().size(), "file"), report.trouble()));
+        } else if (!report.skipped().isEmpty()) {
+            throw new UserException(
+                    Plural.of(report.skipped().size(), "change")
+                            + " cannot be undone; the lines above say why");
+        }
+    }
+
+    private static String heading(UndoReport.Listed change) {
+        String name = change.changeName() == null ? "" : " (" + change.changeName() + ")";
+        return "Change %d%s, %s, by %s"
+                .formatted(
+                        change.number(),
+                        name,
+                        Facts.timeOfMillis(change.timeMillis()),
+                        change.user());
+    }
+}

@@ -1,0 +1,206 @@
+package org.jpmxcfs.fuse.historyprocess;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.LinkRequests;
+import org.jpmxcfs.fuse.control.LinkRequests.Role;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.git.baseline.BaselineMonitor;
+import org.jpmxcfs.fuse.history.mail.DailyMail;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
+import org.jpmxcfs.fuse.http.api.ApiContext;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
+import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
+import org.jpmxcfs.fuse.status.AuthorStatus;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.fuse.tab.HistoryTab;
+import org.jpmxcfs.fuse.tab.TabRequests;
+import org.jpmxcfs.fuse.tab.TabWatch;
+import org.jpmxcfs.log.util.RefusedException;
+
+/** Builds the services of the history process, gives each request its handler, and stops them. */
+final class HistoryServices {
+    private static final Path PLACE_OF_SYSTEM = Path.of("/etc/pve");
+
+    private final LinkRequests.Begin settings;
+    private final Path place;
+    private final DaemonClient daemon;
+    private final Handlers handlers;
+    private final TreeCopy tree;
+    private final SequencedFiles files;
+    private final HistoryService.Resident history;
+    private final TreeCheck findings;
+    private final TabWatch tabWatch = new TabWatch(TabWatch.SCRIPT);
+    private final Optional<BaselineMonitor> baseline;
+    private final Optional<ChangeReporter> reporter;
+    private final Optional<DailyMail> mail;
+    private final Optional<WebUi> web;
+
+    private volatile Optional<NodeStatus.Baseline> baselineStatus = Optional.empty();
+
+    HistoryServices(
+            LinkRequests.Begin settings, DaemonClient daemon, Handlers handlers, NodeView.Host host)
+            throws IOException {
+        this.settings = settings;
+        this.place = Path.of(settings.place());
+        this.daemon = daemon;
+        this.handlers = handlers;
+        DataDirectory data = new DataDirectory(Path.of(settings.dataDir()));
+        tree = new TreeCopy(data, daemon::appliedIndex);
+        files = new SequencedFiles(tree, daemon::submit);
+        history =
+                HistoryService.resident(data, daemon::appliedIndex, daemon::hasLastingChangeAfter);
+        findings = new TreeCheck(tree, settings.nodeName());
+
+        LinkRequests.Options options = settings.options();
+        baseline =
+                given(options.baseline())
+                        .map(path -> new BaselineMonitor(Path.of(path), tree::files));
+        reporter = options.syslog().isEmpty() ? Optional.empty() : Optional.of(reporter());
+        MailSource source = new MailSource(settings, daemon, history, tree, findings);
+        mail = given(options.dailyMail()).map(LocalTime::parse).map(source::mailAt);
+        web = options.webAddress().isEmpty() ? Optional.empty() : Optional.of(webUi());
+
+        addHandlers(host);
+        addTabHandlers();
+    }
+
+    private static Optional<String> given(String option) {
+        return Optional.of(option).filter(value -> !value.isEmpty());
+    }
+
+    private ChangeReporter reporter() throws IOException {
+        return new ChangeReporter(
+                settings.nodeName(),
+                settings.role() == Role.OBSERVER,
+                Path.of(settings.options().syslog()),
+                history,
+                daemon::appliedIndex,
+                settings.startIndex());
+    }
+
+    private WebUi webUi() throws IOException {
+        InetAddress host = InetAddress.getByName(settings.options().webAddress());
+        return new WebUi(
+                new InetSocketAddress(host, settings.options().webPort()),
+                new ApiContext(
+                        settings.nodeName(),
+                        history.data(),
+                        tree,
+                        daemon::awaitChangeAfter,
+                        files,
+                        daemon::newestLogLines,
+                        handlers,
+                        findings::json,
+                        daemon::changeTimes,
+                        history,
+                        this::proxmoxApi));
+    }
+
+    private Optional<ProxmoxApi> proxmoxApi() {
+        return ProxmoxApi.of(place).map(api -> settings.isInUnit() ? api.outsideSandbox() : api);
+    }
+
+    private void addHandlers(NodeView.Host host) {
+        handlers.answer(Request.Status.class, daemon.link()::ask);
+        handlers.answer(Request.CheckHealth.class, daemon.link()::ask);
+        handlers.answer(Request.Flush.class, daemon.link()::ask);
+        boolean hasMount = settings.role() == Role.NODE;
+        handlers.answer(
+                Request.Run.class,
+                host.of(
+                        new NodeView(
+                                place, hasMount, history.data(), tree::files, history, handlers)));
+        handlers.answer(Request.UpdateView.class, request -> history.updateView());
+        handlers.answer(LinkRequests.Check.class, request -> check());
+        handlers.answer(LinkRequests.Admit.class, this::admit);
+    }
+
+    private void addTabHandlers() {
+        HistoryTab tab =
+                new HistoryTab(
+                        settings.nodeName(),
+                        history,
+                        files,
+                        this::isUpToDate,
+                        this::missingAuthors,
+                        HistoryTab.WORK_MAX);
+        handlers.answer(
+                TabRequests.ListChanges.class,
+                request -> tab.changes(request.user(), request.query()));
+        handlers.answer(
+                TabRequests.ListBlame.class, request -> tab.blame(request.user(), request.guest()));
+        handlers.answer(
+                TabRequests.PlanUndo.class,
+                request -> tab.undo(request.user(), request.guest(), request.change()));
+        handlers.answer(
+                TabRequests.ListFindings.class,
+                request ->
+                        HistoryTab.findings(request.user(), () -> Findings.of(findings.faults())));
+    }
+
+    /** An observer that has lost track may take a guest for the earlier one with its id. */
+    private boolean isUpToDate() {
+        return settings.role() != Role.OBSERVER || daemon.status().trouble().isEmpty();
+    }
+
+    private List<String> missingAuthors() {
+        AuthorStatus authors = daemon.status().order().authors();
+        return authors == null ? List.of() : authors.remarks();
+    }
+
+    private LinkRequests.Checked check() throws IOException {
+        byte[] json = findings.json();
+        return new LinkRequests.Checked(
+                StatusJson.read(json, Findings.class).count(),
+                new String(json, StandardCharsets.UTF_8));
+    }
+
+    private Request.WebAddress admit(LinkRequests.Admit request) throws RefusedException {
+        return web.orElseThrow().allowLogin(request.codeHash(), request.user());
+    }
+
+    void start() {
+        history.start();
+        reporter.ifPresent(ChangeReporter::start);
+        mail.ifPresent(DailyMail::start);
+        web.ifPresent(served -> served.server().start());
+        if (place.equals(PLACE_OF_SYSTEM)) {
+            tabWatch.start();
+        }
+    }
+
+    /** See {@link LinkRequests.AskReport}. It never waits. */
+    LinkRequests.Report report(boolean isForUser) {
+        if (isForUser) {
+            baselineStatus = baseline.map(BaselineMonitor::status);
+        }
+        return new LinkRequests.Report(
+                history.viewTrouble(),
+                tabWatch.warning().orElse(""),
+                baselineStatus.orElse(null),
+                reporter.map(ChangeReporter::status).orElse(null),
+                web.map(served -> served.server().status()).orElse(null),
+                mail.map(DailyMail::status).orElse(null));
+    }
+
+    /** Finishes what would otherwise be late or repeated. The daemon kills the rest. */
+    void close() {
+        web.ifPresent(served -> served.server().close());
+        reporter.ifPresent(ChangeReporter::close);
+        mail.ifPresent(DailyMail::close);
+        history.close();
+    }
+}

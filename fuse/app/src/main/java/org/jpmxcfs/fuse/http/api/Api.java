@@ -1,0 +1,199 @@
+package org.jpmxcfs.fuse.http.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.http.Pages;
+import org.jpmxcfs.fuse.http.WebRequest;
+import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.fuse.http.access.WebUser;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Routes requests of the web interface and checks authorization. */
+public final class Api implements Pages, AutoCloseable {
+    public static final String ROOT = "/api/v1";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Api.class);
+
+    private static final String SESSION = "/session";
+
+    private final Authenticator authenticator;
+    private final ApiContext context;
+    private final Map<String, Endpoint> reading;
+    private final Map<String, Endpoint> changing;
+
+    private final Feed feed;
+    private final GuestNames guestNames;
+    private final PlotSamples samples;
+    private final BackgroundTask clockwork =
+            new BackgroundTask(
+                    "web-samples",
+                    PlotSamples.INTERVAL.toNanos(),
+                    this::tick,
+                    (reason, failure) ->
+                            LOG.warn("cannot take a sample for the web UI: {}", reason, failure));
+
+    @FunctionalInterface
+    private interface Endpoint {
+        /** A {@link Problem} is one that the client can correct. */
+        WebResponse answer(ApiRequest request) throws IOException;
+    }
+
+    public Api(ApiContext context, Authenticator authenticator) {
+        this.authenticator = authenticator;
+        this.context = context;
+        guestNames = new GuestNames();
+        StatusEndpoints status = new StatusEndpoints(context, guestNames);
+        feed = new Feed(context, authenticator);
+        samples = new PlotSamples(context);
+        TreeEndpoints tree = new TreeEndpoints(context, guestNames);
+        HistoryEndpoints history = new HistoryEndpoints(context, feed);
+        ViewEndpoints view = new ViewEndpoints(context);
+        reading =
+                Map.ofEntries(
+                        Map.entry("/openapi.json", request -> description()),
+                        Map.entry("/status", status::status),
+                        Map.entry("/health", status::health),
+                        Map.entry("/members", status::members),
+                        Map.entry("/check", request -> ApiJson.answer(context.findings().get())),
+                        Map.entry("/log", status::log),
+                        Map.entry("/guests", status::guests),
+                        Map.entry("/tree", tree::tree),
+                        Map.entry("/file", tree::file),
+                        Map.entry("/history", history::history),
+                        Map.entry("/changes", view::changes),
+                        Map.entry("/blame", view::blame),
+                        Map.entry("/compare", history::compare),
+                        Map.entry("/watch", history::watch),
+                        Map.entry("/guests/moves", history::moves),
+                        Map.entry("/samples", samples::answer));
+        ChangeEndpoints changes = new ChangeEndpoints(context);
+        changing =
+                Map.of(
+                        "/restore",
+                        changes::restore,
+                        "/undo",
+                        new UndoEndpoint(context)::undo,
+                        "/trial",
+                        changes::endTrial);
+        clockwork.startAfter(PlotSamples.INTERVAL.toNanos());
+    }
+
+    private long tick() {
+        samples.take();
+        guestNames.prune(context.tree());
+        return PlotSamples.INTERVAL.toNanos();
+    }
+
+    @Override
+    public void close() {
+        clockwork.close();
+        feed.close();
+    }
+
+    @Override
+    public WebResponse answer(WebRequest webRequest) throws IOException {
+        try {
+            return answer(webRequest, webRequest.path().substring(ROOT.length()));
+        } catch (Problem problem) {
+            return problem.answer();
+        }
+    }
+
+    private WebResponse answer(WebRequest webRequest, String path) throws IOException {
+        boolean hasFailedOften = authenticator.hasFailedOften(webRequest);
+        boolean isSession = path.equals(SESSION);
+        if (isSession && webRequest.method().equals("POST")) {
+            return login(webRequest, hasFailedOften);
+        }
+        Optional<Authenticator.Admission> admitted = authenticator.admit(webRequest);
+        if (admitted.isEmpty()) {
+            // A browser whose session has ended must get to the login page.
+            throw Problem.unauthorized(
+                    hasFailedOften && Authenticator.token(webRequest).isPresent(),
+                    "log in with the link that 'jpmxcfs web' prints, or send a token");
+        }
+        Authenticator.Admission admission = admitted.get();
+        requireSupported(webRequest.method(), path);
+        // Other sites can make a browser send the session cookie, but they cannot know this token.
+        if (!webRequest.isReading()
+                && admission.session() != null
+                && !admission.session().csrfToken().equals(webRequest.header("x-csrf-token"))) {
+            throw Problem.of(403, "X-CSRF-Token is not that of the session");
+        }
+        if (isSession) {
+            return webRequest.isReading()
+                    ? ApiJson.answer(sessionJson(admission.caller(), admission.session()))
+                    : logout(webRequest);
+        }
+        ApiRequest request = new ApiRequest(webRequest, admission.caller());
+        if (webRequest.isReading()) {
+            return reading.get(path).answer(request);
+        }
+        if (request.caller().isReadOnly()) {
+            throw Problem.of(403, "a read-only token changes nothing");
+        }
+        return changing.get(path).answer(request);
+    }
+
+    private void requireSupported(String method, String path) throws Problem {
+        String allowed =
+                path.equals(SESSION)
+                        ? "GET, HEAD, POST, DELETE"
+                        : reading.containsKey(path)
+                                ? "GET, HEAD"
+                                : changing.containsKey(path) ? "POST" : null;
+        if (allowed == null) {
+            throw Problem.of(404, "not found; /api/v1/openapi.json lists all paths");
+        }
+        if (!List.of(allowed.split(", ")).contains(method)) {
+            throw Problem.notAllowed(method, ROOT + path, allowed);
+        }
+    }
+
+    /** {@code POST /session}, without authentication. */
+    private WebResponse login(WebRequest request, boolean hasFailedOften) throws Problem {
+        String code = ApiJson.body(request.body()).path("code").asText("");
+        Optional<Authenticator.Login> login = authenticator.login(request, code);
+        if (login.isEmpty()) {
+            throw Problem.unauthorized(
+                    hasFailedOften,
+                    "this link is not valid: each works once, within 5 minutes; run 'jpmxcfs web' as"
+                            + " root for a new one");
+        }
+        Authenticator.Session session = login.get().session();
+        return ApiJson.answer(sessionJson(session.caller(), session))
+                .with("set-cookie", login.get().cookie());
+    }
+
+    private WebResponse logout(WebRequest request) {
+        authenticator.logout(request);
+        Map<String, String> headers = Map.of("set-cookie", authenticator.noCookie());
+        return new WebResponse(204, headers, new byte[0], null);
+    }
+
+    private ObjectNode sessionJson(WebUser caller, Authenticator.Session session) {
+        Optional<OrderStatus.Cluster> cluster = context.status().order().inCluster();
+        ObjectNode json =
+                ApiJson.object()
+                        .put("user", caller.name())
+                        .put("readOnly", caller.isReadOnly())
+                        .put("node", context.nodeName())
+                        .put("cluster", cluster.map(OrderStatus.Cluster::name).orElse(null))
+                        .put("lastIndex", context.appliedIndex())
+                        .put("expires", session == null ? null : session.expires().toString());
+        return session == null ? json : json.put("csrfToken", session.csrfToken());
+    }
+
+    private static WebResponse description() throws IOException {
+        try (InputStream document = Api.class.getResourceAsStream("openapi.json")) {
+            return WebResponse.of(200, "application/json", document.readAllBytes());
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package org.jpmxcfs.fuse.http.api;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.status.ChangeTimes;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.LogLine;
+
+/**
+ * The parts of a node that the web interface uses. {@code log} returns the newest lines first, at
+ * most so many.
+ */
+public record ApiContext(
+        String nodeName,
+        DataDirectory data,
+        Supplier<Tree> tree,
+        AppliedIndex applied,
+        SequencedFiles files,
+        IntFunction<List<LogLine>> log,
+        Handlers handlers,
+        Supplier<byte[]> findings,
+        Supplier<ChangeTimes> changes,
+        HistoryService history,
+        Supplier<Optional<ProxmoxApi>> proxmox) {
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
+
+    /** Tells how far the node has got, without loading its tree. */
+    @FunctionalInterface
+    public interface AppliedIndex {
+        /** The newest applied entry, once that is after {@code index} or the limit has passed. */
+        long awaitAfter(long index, Duration limit);
+    }
+
+    long appliedIndex() {
+        return applied.awaitAfter(0, Duration.ZERO);
+    }
+
+    /** Asks the history. What is out of its reach is not found. */
+    <T> T read(HistoryService.Query<T> query) throws IOException {
+        try {
+            return history.read(ANSWER_WITHIN, query);
+        } catch (HistoryUnavailableException unavailable) {
+            throw Problem.of(503, unavailable.getMessage());
+        } catch (UserException outOfReach) {
+            throw Problem.of(404, outOfReach.getMessage());
+        }
+    }
+
+    /** The tree for one request that writes the past back. */
+    RestorationTarget target(Author by) {
+        return new RestorationTarget(files.by(by), proxmox.get());
+    }
+
+    NodeStatus status() {
+        try {
+            return handlers.ask(new Request.Status());
+        } catch (IOException impossible) { // it is in memory
+            throw new UncheckedIOException(impossible);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package org.jpmxcfs.fuse.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.trial.Trial;
+import org.jpmxcfs.fuse.trial.Trials;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Requests that change the tree. */
+record ChangeEndpoints(ApiContext context) {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeEndpoints.class);
+
+    private record Prepared(long index, RestorationPlan plan) {}
+
+    /** Plans a restoration and, unless it is a dry run, carries it out. */
+    WebResponse restore(ApiRequest request) throws IOException {
+        JsonNode body = ApiJson.body(request.web().body());
+        String path = request.path(body.path("path").asText(""));
+        Moment at = ApiRequest.moment("at", body.path("at").asText(""));
+        boolean isDry = body.path("dryRun").asBoolean(false);
+        Prepared prepared = prepare(path, at, context.target(request.caller().by()));
+        String digest = prepared.plan.digest();
+        if (!isDry && body.has("plan") && !body.get("plan").asText().equals(digest)) {
+            throw Problem.of(
+                    409,
+                    "the files have changed since the preview; look at what would be done now, and"
+                            + " restore again");
+        }
+        if (isDry) {
+            request.logReading(path); // the answer has the lines that would change
+        } else {
+            LOG.info(
+                    "{} restores {} as of entry {}",
+                    request.caller().name(),
+                    Printable.path(path),
+                    prepared.index);
+        }
+        ObjectNode answer =
+                ApiJson.object()
+                        .put("index", prepared.index)
+                        .put("dryRun", isDry)
+                        .put("plan", digest);
+        ArrayNode kept = answer.putArray("kept");
+        prepared.plan.kept().stream().sorted().map(Names::toText).forEach(kept::add);
+        answer.set("actions", actions(prepared, path, isDry));
+        prepared.plan.notes().forEach(answer.putArray("notes")::add);
+        prepared.plan.remarks().forEach(answer.putArray("remarks")::add);
+        return ApiJson.answer(answer);
+    }
+
+    private Prepared prepare(String path, Moment at, RestorationTarget now) throws IOException {
+        return context.read(
+                history -> {
+                    long index = history.indexAt(at);
+                    return new Prepared(index, history.planRestore(path, index, now, false));
+                });
+    }
+
+    private static ArrayNode actions(Prepared prepared, String path, boolean isDry) {
+        ArrayNode json = ApiJson.object().arrayNode();
+        DifferenceJson differences = new DifferenceJson(path, UnaryOperator.identity());
+        for (RestorationPlan.Step step : prepared.plan.steps()) {
+            Action action = step.action();
+            Optional<String> trouble =
+                    isDry ? RestorationPlan.obstacle(action) : prepared.plan.carryOut(action);
+            ObjectNode one =
+                    json.addObject()
+                            .put("kind", action.kind().word())
+                            .put("path", Names.toText(action.path()))
+                            .put(
+                                    "bytesBefore",
+                                    action.kind() == Kind.REPLACE ? (Long) action.sizeNow() : null)
+                            .put("bytesAfter", DifferenceJson.size(action.content()))
+                            .put("trouble", trouble.orElse(null));
+            if (isDry && action.kind() != Kind.MAKE_DIRECTORY) {
+                one.set("difference", differences.of(action.difference()));
+            }
+        }
+        return json;
+    }
+
+    /** Ends the pending trial: keeps its changes, or undoes them. */
+    WebResponse endTrial(ApiRequest request) throws IOException {
+        boolean isKept =
+                switch (ApiJson.body(request.web().body()).path("action").asText("")) {
+                    case "confirm" -> true;
+                    case "undo" -> false;
+                    default -> throw Problem.of(400, "action is 'confirm' or 'undo'");
+                };
+        Trials trials =
+                new Trials(
+                        context.files().by(request.caller().by()),
+                        () -> OpenPast.upTo(context.data(), context.appliedIndex()),
+                        InstantSource.system());
+        Trial trial;
+        try {
+            trial = isKept ? trials.confirm() : trials.cancel();
+        } catch (UserException none) {
+            throw Problem.of(409, none.getMessage());
+        }
+        LOG.info(
+                "{} has ended the trial of {}: its changes are {}",
+                request.caller().name(),
+                trial.user(),
+                isKept ? "kept" : "undone");
+        return ApiJson.answer(ApiJson.object().put("user", trial.user()).put("kept", isKept));
+    }
+}

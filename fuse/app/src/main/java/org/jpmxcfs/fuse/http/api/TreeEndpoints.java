@@ -1,0 +1,184 @@
+package org.jpmxcfs.fuse.http.api;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Content;
+import org.jpmxcfs.materializer.tree.Tree;
+
+/** Files and directories, at present or at a past moment. */
+record TreeEndpoints(ApiContext context, GuestNames names) {
+    private static final int SEARCH_LENGTH_MAX = 200;
+    private static final int PATH_LENGTH_MAX = 4_096;
+
+    /** A file or directory, and the text by which it is sorted. */
+    private record Found(String path, String key, Attributes entry) {
+        private static final Comparator<Found> ORDER =
+                Comparator.comparing(Found::key).thenComparing(Found::path);
+
+        private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+        /** If it is numeric, numbers in names count by their value: 99.conf is before 100.conf. */
+        static Found of(String path, boolean isNumeric, Attributes entry) {
+            String key =
+                    isNumeric
+                            ? NUMBER.matcher(path)
+                                    .replaceAll(n -> "%20s".formatted(n.group()).replace(' ', '0'))
+                            : path;
+            return new Found(path, key, entry);
+        }
+    }
+
+    @FunctionalInterface
+    private interface PastAnswer {
+        WebResponse of(PastState then) throws IOException;
+    }
+
+    WebResponse tree(ApiRequest request) throws IOException {
+        String path = request.path();
+        Optional<Moment> at = request.moment("at");
+        if (at.isEmpty()) {
+            return ApiJson.answer(page(request, context.tree().get(), names, path));
+        }
+        return readAt(
+                at.get(),
+                then -> ApiJson.answer(page(request, then.tree(), new GuestNames(), path)));
+    }
+
+    private static ObjectNode page(ApiRequest request, Tree tree, GuestNames names, String path)
+            throws Problem {
+        Attributes node = tree.find(path);
+        if (node == null) {
+            throw absent(path);
+        }
+        String search =
+                request.text("search", SEARCH_LENGTH_MAX).orElse("").toLowerCase(Locale.ROOT);
+        String after = Names.ofText(request.text("after", PATH_LENGTH_MAX).orElse(""));
+        int limit = request.limit();
+        boolean isNumeric = request.flag("numeric");
+        Set<Long> guests = names.search(tree, search);
+        List<Found> found = new ArrayList<>();
+        if (node.isDirectory()) {
+            forEachIn(
+                    tree,
+                    path,
+                    node.inode(),
+                    !search.isEmpty(),
+                    (name, entry) -> {
+                        boolean isWanted =
+                                guests.contains(entry.inode())
+                                        || Names.toText(name)
+                                                .toLowerCase(Locale.ROOT)
+                                                .contains(search);
+                        if (isWanted && request.maySee(name)) {
+                            found.add(Found.of(name, isNumeric, entry));
+                        }
+                    });
+        }
+        Found last = Found.of(after, isNumeric, null);
+        found.removeIf(entry -> Found.ORDER.compare(entry, last) <= 0);
+        found.sort(Found.ORDER);
+        List<Found> page = found.subList(0, Math.min(limit, found.size()));
+        ObjectNode answer = ApiJson.object().put("index", tree.appliedIndex());
+        answer.set("node", names.addTo(tree, json(path, node)));
+        ArrayNode entries = answer.putArray("entries");
+        page.forEach(entry -> entries.add(names.addTo(tree, json(entry.path, entry.entry))));
+        boolean isMore = found.size() > limit;
+        return answer.put("next", isMore ? Names.toText(page.get(limit - 1).path) : null);
+    }
+
+    /** Passes on what is in a directory, or at any depth below it. */
+    private static void forEachIn(
+            Tree tree,
+            String directory,
+            long inode,
+            boolean isDeep,
+            BiConsumer<String, Attributes> out) {
+        for (Attributes entry : tree.list(inode)) {
+            String path = directory.isEmpty() ? entry.name() : directory + '/' + entry.name();
+            out.accept(path, entry);
+            if (isDeep && entry.isDirectory()) {
+                forEachIn(tree, path, entry.inode(), true, out);
+            }
+        }
+    }
+
+    private static ObjectNode json(String path, Attributes entry) {
+        ObjectNode node =
+                ApiJson.object()
+                        .put("path", Names.toText(path))
+                        .put("kind", entry.isDirectory() ? "directory" : "file")
+                        .put("size", entry.size())
+                        .put("version", entry.version())
+                        .put("modified", entry.mtime());
+        return TreePaths.isSecret(path) ? node.put("private", true) : node;
+    }
+
+    WebResponse file(ApiRequest request) throws IOException {
+        String path = request.path();
+        Optional<Moment> at = request.moment("at");
+        request.logReading(path);
+        return at.isEmpty()
+                ? content(request, context.tree().get(), path)
+                : readAt(at.get(), then -> content(request, then, path));
+    }
+
+    private WebResponse readAt(Moment at, PastAnswer answer) throws IOException {
+        return context.read(
+                history -> {
+                    long index = history.indexAt(at);
+                    return history.readPast(
+                            past -> {
+                                try (PastState then = past.at(index, history.progress())) {
+                                    return answer.of(then);
+                                }
+                            });
+                });
+    }
+
+    private static WebResponse content(ApiRequest request, PastState then, String path)
+            throws IOException {
+        String name = then.nameOf(path);
+        request.path(Names.toText(name)); // it may have been private under that name
+        return content(request, then.tree(), name);
+    }
+
+    private static WebResponse content(ApiRequest request, Tree tree, String path) throws Problem {
+        Attributes entry = tree.find(path);
+        if (entry == null) {
+            throw absent(path);
+        }
+        if (entry.isDirectory()) {
+            throw Problem.of(
+                    400, Printable.path(path) + " is a directory; ask for it at /api/v1/tree");
+        }
+        Content content = tree.content(entry.inode());
+        if (content == null) {
+            return content(request, tree, path); // it was just replaced or deleted
+        }
+        byte[] bytes = request.visible(content.toBytes());
+        String type =
+                Names.isText(bytes) ? "text/plain; charset=utf-8" : "application/octet-stream";
+        return WebResponse.of(200, type, bytes).with("etag", "\"" + entry.version() + "\"");
+    }
+
+    private static Problem absent(String path) {
+        return Problem.of(
+                404, Printable.path(path) + ": no such file; /api/v1/history shows its past");
+    }
+}

@@ -1,0 +1,50 @@
+package org.jpmxcfs.fuse.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import org.jpmxcfs.fuse.history.undo.UndoOptions;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.undo.UndoReport;
+import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.RefusedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes one change back, as the command {@code undo} does. */
+record UndoEndpoint(ApiContext context) {
+    private static final Logger LOG = LoggerFactory.getLogger(UndoEndpoint.class);
+
+    WebResponse undo(ApiRequest request) throws IOException {
+        JsonNode body = ApiJson.body(request.web().body());
+        JsonNode change = body.path("change");
+        if (!change.isIntegralNumber() || !change.canConvertToLong() || change.asLong() < 0) {
+            throw Problem.of(400, "change: give the number of a change");
+        }
+        Author by = request.caller().by();
+        UndoPlan plan =
+                plan(change.asLong(), by, new UndoOptions(body.path("force").asBoolean(false)));
+        UndoReport report = UndoReport.preview(plan);
+        if (!body.path("dryRun").asBoolean(false)) {
+            if (body.has("plan") && !body.get("plan").asText().equals(report.plan())) {
+                throw Problem.of(409, "the files have changed since the preview; look at it again");
+            }
+            LOG.info("{} undoes change {}", request.caller().name(), change.asLong());
+            report = plan.carryOut(report, by, UndoPlan.numberedBy(context.status()));
+        }
+        return ApiJson.answer(StatusJson.tree(report));
+    }
+
+    private UndoPlan plan(long number, Author by, UndoOptions options) throws IOException {
+        return context.read(
+                history -> {
+                    try {
+                        return history.planUndo(
+                                context.target(by), options, undo -> undo.of(number));
+                    } catch (RefusedException refused) {
+                        throw Problem.of(409, refused.getMessage());
+                    }
+                });
+    }
+}

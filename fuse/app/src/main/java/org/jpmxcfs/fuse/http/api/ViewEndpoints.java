@@ -1,0 +1,166 @@
+package org.jpmxcfs.fuse.http.api;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.Blame;
+import org.jpmxcfs.fuse.history.view.ChangeJson;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.http.WebResponse;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
+
+/** The history in objects and settings. Its values are masked for all users. */
+record ViewEndpoints(ApiContext context) {
+    private static final int TEXT_LENGTH_MAX = 100;
+
+    /** A page ends after the change that exceeds this, whatever its limit. */
+    private static final long PAGE_CHARS_MAX = 8 << 20;
+
+    WebResponse changes(ApiRequest request) throws IOException {
+        return context.read(history -> changes(request, history));
+    }
+
+    private static WebResponse changes(ApiRequest request, HistoryReader history)
+            throws IOException {
+        HistoryView view = history.view();
+        ChangeFilter filter =
+                new ChangeFilter(
+                        history.resolve(request.moment("since")),
+                        until(request, history),
+                        request.text("by", TEXT_LENGTH_MAX),
+                        request::maySee);
+        ChangeQuery query =
+                new ChangeQuery(
+                        guest(request, view, OptionalLong.empty())
+                                .orElse(new Subject.OfPath(request.path())),
+                        filter,
+                        request.text("setting", TEXT_LENGTH_MAX),
+                        request.text("search", TEXT_LENGTH_MAX),
+                        false);
+        return ApiJson.answer(page(request, view, query));
+    }
+
+    private static ObjectNode page(ApiRequest request, HistoryView view, ChangeQuery query)
+            throws IOException {
+        int limit = request.limit();
+        Deque<Change> left = new ArrayDeque<>(view.newest(query, limit + 1));
+        HistoryView.Expander expander = view.expander(query);
+        ObjectNode answer = ApiJson.object();
+        ArrayNode changes = answer.putArray("changes");
+        long oldest = 0;
+        long chars = 0;
+        for (int i = 0; i < limit && !left.isEmpty() && chars < PAGE_CHARS_MAX; i++) {
+            Change change = visible(expander.expand(left.removeLast()), request);
+            oldest = change.head().number();
+            List<ChangeWords.Line> lines = query.words(change);
+            if (!lines.isEmpty()) {
+                ObjectNode json = withAuthor(ChangeJson.of(change, lines), change.head());
+                chars += json.toString().length();
+                changes.add(json);
+            }
+        }
+        return left.isEmpty() ? answer.putNull("next") : answer.put("next", oldest);
+    }
+
+    WebResponse blame(ApiRequest request) throws IOException {
+        return context.read(history -> blame(request, history));
+    }
+
+    private static WebResponse blame(ApiRequest request, HistoryReader history) throws IOException {
+        String path = request.path();
+        HistoryView view = history.view();
+        OptionalLong index = view.changeAt(history.resolve(request.moment("at")));
+        Optional<Subject> guest = guest(request, view, index);
+        if (guest.isEmpty() && path.isEmpty()) {
+            throw Problem.of(400, "give a guest or a path");
+        }
+        Subject subject =
+                guest.isPresent() ? guest.get() : view.guests().guestOrPath("", path, index);
+        return ApiJson.answer(json(subject, history.blame(subject, index)));
+    }
+
+    private static ObjectNode json(Subject subject, List<Blame> all) {
+        ObjectNode answer = ApiJson.object().put("path", Names.toText(subject.path()));
+        if (subject instanceof Subject.OfGuest of) {
+            answer.putObject("guest")
+                    .put("id", of.guest().path().id())
+                    .put("object", of.guest().toString())
+                    .put("destroyed", of.guest().isDestroyed());
+        }
+        ArrayNode settings = answer.putArray("settings");
+        for (Blame blame : all) {
+            ObjectNode setting =
+                    ChangeJson.of(blame)
+                            .put("label", blame.label(subject))
+                            .put("internal", blame.isInternal());
+            blame.setBy().ifPresent(head -> withAuthor(setting.withObjectProperty("change"), head));
+            settings.add(setting);
+        }
+        return answer;
+    }
+
+    /** The earlier of {@code until} and the end of the requested page. */
+    private static Optional<Moment> until(ApiRequest request, HistoryReader history)
+            throws IOException {
+        Optional<Moment> until = history.resolve(request.moment("until"));
+        OptionalLong before = request.number("before");
+        if (before.isEmpty()) {
+            return until;
+        }
+        long last = history.view().changeAt(until).orElse(Long.MAX_VALUE);
+        return Optional.of(Moment.after(Math.min(last, before.getAsLong() - 1)));
+    }
+
+    /** The guest that a request names; empty if it names none. */
+    private static Optional<Subject> guest(ApiRequest request, HistoryView view, OptionalLong index)
+            throws IOException {
+        Optional<String> word = request.text("guest", TEXT_LENGTH_MAX);
+        if (word.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!request.path().isEmpty()) {
+            throw Problem.of(400, "give a guest or a path, not both");
+        }
+        Optional<GuestLife> guest;
+        try {
+            guest = view.guests().find(word.get(), index);
+        } catch (UserException ambiguous) {
+            throw Problem.of(400, ambiguous.getMessage());
+        }
+        if (guest.isEmpty()) {
+            throw Problem.of(
+                    404,
+                    "no guest in the history has the id or name " + Printable.line(word.get()));
+        }
+        return Optional.of(new Subject.OfGuest(guest.get()));
+    }
+
+    /** A filter of paths lets a moved file pass by either path, and the other may be secret. */
+    private static Change visible(Change change, ApiRequest request) {
+        return change.narrowed(
+                file ->
+                        file.paths().stream().allMatch(request::maySee)
+                                ? Optional.of(file)
+                                : Optional.empty());
+    }
+
+    private static ObjectNode withAuthor(ObjectNode json, ChangeHead head) {
+        return head.by().isKnown() ? json.put("author", head.author()) : json;
+    }
+}

@@ -1,0 +1,363 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.change.EntryFile;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.view.GuestFinder;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.proxmox.Device;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+
+/**
+ * What one user may see of the history. Whatever is not listed here is hidden, so a new file or
+ * secret of Proxmox stays hidden until somebody adds it.
+ */
+final class AllowList {
+    static final String ANOTHER_USER = "another user";
+
+    private static final String SDN_APPLIED = "sdn/.running-config";
+
+    /** Of these files the tab only says that they have changed. */
+    private static final Pattern NAMED_FILES =
+            Pattern.compile(
+                    """
+                    (notifications|status|sdn/fabrics|mapping/[a-z]+)\\.cfg
+                    | (corosync|ceph|vzdump|virtual-guest/cpu-models)\\.conf | vzdump\\.cron""",
+                    Pattern.COMMENTS);
+
+    /** Named only to an auditor of all of SDN, because each entry may have its own permissions. */
+    private static final Pattern ROUTING_FILES =
+            Pattern.compile("sdn/(route-maps|prefix-lists)\\.cfg");
+
+    /** Proxmox shows these object by object. */
+    private static final Pattern OBJECT_FILES =
+            Pattern.compile("(storage|user|domains|sdn/[a-z]+)\\.cfg");
+
+    private static final Pattern OF_GUEST =
+            Pattern.compile(
+                    """
+                    (ipconfig|numa|smbios)\\d+
+                    |acpi|affinity|agent|allow-ksm|amd-sev|arch|args|autostart|balloon|bios|boot
+                    |bootdisk|cicustom|citype|ciupgrade|ciuser|cmode|console|cores|cpu|cpulimit
+                    |cpuunits|debug|delete|description|entrypoint|features|freeze|hookscript
+                    |hostname|hotplug|hugepages|intel-tdx|ivshmem|keephugepages|keyboard|kvm
+                    |localtime|machine|memory|meta|migrate_downtime|migrate_speed|name|nameserver
+                    |node|numa|onboot|ostype|protection|reboot|scsihw|searchdomain|shares
+                    |smp|sockets|spice_enhancements|sshkeys|startdate|startup|swap|tablet|tags|tdf
+                    |template|timezone|tty|unprivileged|vcpus|vga|vmgenid|vmstatestorage|watchdog
+                    |lock|parent|snapstate|lxc\\.\\*""",
+                    Pattern.COMMENTS);
+
+    private static final Pattern OF_NODE_OR_DATACENTER =
+            Pattern.compile(
+                    """
+                    acme|acmedomain\\d+|ballooning-target|bwlimit|consent-text|console|crs
+                    |description|email_from|fencing|ha|http_proxy|keyboard|language|location
+                    |mac_prefix|max_workers|migration|migration_unsecure|next-id|notify
+                    |registered-tags|replication|startall-onboot-delay|tag-style|u2f
+                    |user-tag-access|wakeonlan|webauthn""",
+                    Pattern.COMMENTS);
+
+    private static final Pattern OF_ACCESS =
+            Pattern.compile(
+                    """
+                    comment|email|enable|expire|firstname|lastname|privileges|privsep|storage|users
+                    |vms""",
+                    Pattern.COMMENTS);
+
+    private static final Pattern OF_STORAGE =
+            Pattern.compile(
+                    """
+                    base|blocksize|bwlimit|comstar_[ht]g|content|content-dirs|create-base-path
+                    |create-subdirs|data-pool|datastore|disable|domain|export|fingerprint|format
+                    |fs-name|fuse|is_mountpoint|iscsiprovider|krbd|lio_tpg|max-protected-backups
+                    |maxfiles|mkdir|monhost|mountpoint|namespace|nocow|nodes|nowritecache|options
+                    |path|pool|port|portal|preallocation|prune-backups|saferemove
+                    |saferemove-stepsize|saferemove_throughput|server|share|shared
+                    |skip-cert-verification|smbversion|snapshot-as-volume-chain|sparse|subdir
+                    |tagged_only|target|thinpool|type|username|vgname|zfs-base-path""",
+                    Pattern.COMMENTS);
+
+    private static final Pattern OF_REALM =
+            Pattern.compile(
+                    """
+                    acr-values|audiences|autocreate|base_dn|bind_dn|capath|case-sensitive|cert
+                    |certkey|client-id|comment|default|domain|filter|group_classes|group_dn
+                    |group_filter|group_name_attr|groups-autocreate|groups-claim|groups-overwrite
+                    |issuer-url|mode|port|prompt|query-userinfo|scopes|secure|server[12]|sslversion
+                    |sync-defaults-options|sync_attributes|tfa|type|user_attr|user_classes
+                    |username-claim|verify""",
+                    Pattern.COMMENTS);
+
+    private static final Pattern OF_SDN =
+            Pattern.compile(
+                    """
+                    advertise-subnets|alias|asn|bgp-multipath-as-path-relax|bridge
+                    |bridge-disable-mac-learning|controller|dhcp|dhcp-dns-server|dhcp-range
+                    |disable-arp-nd-suppression|dns|dnszone|dnszoneprefix|dp-id|ebgp|ebgp-multihop
+                    |exitnodes|exitnodes-local-routing|exitnodes-primary|fabric|fingerprint|gateway
+                    |ipam|isis-domain|isis-ifaces|isis-net|isolate-ports|loopback|mac|mtu|node|nodes
+                    |peers|reversedns|reversemaskv6|rt-import|section|snat|tag|ttl|type|url
+                    |vlan-protocol|vlanaware|vnet|vrf-vxlan|vxlan-port|zone""",
+                    Pattern.COMMENTS);
+
+    private final TabUser user;
+    private final GuestFinder guests;
+    private final ObjectPrivileges privileges;
+    private final String localNode;
+    private final boolean auditsAllGuests;
+
+    AllowList(TabUser user, HistoryView view, String localNode) {
+        this.localNode = localNode;
+        this.user = user;
+        this.guests = view.guests();
+        this.privileges = new ObjectPrivileges(user, view);
+        this.auditsAllGuests = user.auditsAllGuests();
+    }
+
+    /** Who made a change, as far as Proxmox's log or its list of tasks would tell this user. */
+    String author(ChangeHead head) {
+        Author by = head.by();
+        if (!by.isKnown()) {
+            return "";
+        }
+        boolean isNobody = by.isHa() || by.awaitsUser();
+        boolean isListedTask = by.isTask() && user.auditsNode(node(head));
+        return isNobody || isListedTask || user.readsLog() || user.owns(Names.toText(by.apiUser()))
+                ? head.author()
+                : ANOTHER_USER;
+    }
+
+    /** The node on which a change was made; empty for a takeover. */
+    String node(ChangeHead head) {
+        if (head.takeover().isPresent()) {
+            return "";
+        }
+        return head.origin() == 0 ? localNode : head.node(); // 0 without a cluster
+    }
+
+    /**
+     * The objects of a change that the user may see, with unlisted values masked. None has
+     * dependents: each is listed itself.
+     */
+    List<ChangedObject> objectsOf(Change change) throws IOException {
+        List<ChangedFile> files = new ArrayList<>();
+        for (ChangedFile file : change.files()) {
+            // A version that is unreadable, or was removed from the history, has no settings.
+            boolean isOpaque = file.isOfGuest() && file.objects().isEmpty() && file.hasOtherLines();
+            if (allowsNameOf(file) || (isOpaque && allowsGuestOf(file))) {
+                files.add(withOnlyEntries(file, List.of()));
+            }
+            List<SettingChange> passwords = passwordsIn(file);
+            if (!passwords.isEmpty()) {
+                files.add(withOnlyEntries(file, passwords));
+            }
+            file.withOnly(objectsOf(file)).ifPresent(files::add);
+        }
+        return new Change(change.head(), files, change.reassignment())
+                .objects().stream()
+                        .flatMap(
+                                object ->
+                                        Stream.concat(
+                                                Stream.of(object), object.dependents().stream()))
+                        .map(this::withMaskedEvents)
+                        .toList();
+    }
+
+    /** Whether the user may know that a file has changed, without its content. */
+    private boolean allowsNameOf(ChangedFile file) {
+        String path = file.path();
+        if (path.equals(SDN_APPLIED)) {
+            return privileges.mayReadSdn("/sdn");
+        }
+        if (ROUTING_FILES.matcher(path).matches()) {
+            return user.hasThroughout("/sdn", "SDN.Audit");
+        }
+        if (NAMED_FILES.matcher(path).matches()) {
+            return user.auditsDatacenter();
+        }
+        return OBJECT_FILES.matcher(path).matches()
+                && (user.hasObjectPaths()
+                        ? file.objects().isEmpty() && user.auditsEverything()
+                        : user.auditsDatacenter());
+    }
+
+    /** Whose passwords have changed, which Proxmox tells in the cluster log. */
+    private List<SettingChange> passwordsIn(ChangedFile file) throws IOException {
+        List<SettingChange> passwords = new ArrayList<>();
+        if (user.readsLog() && EntryFile.at(file.path()).equals(Optional.of(EntryFile.PASSWORDS))) {
+            for (SettingChange entry : file.entries()) {
+                if (privileges.mayRead(EntryFile.PASSWORDS.keyOf(entry.name()))) {
+                    passwords.add(entry);
+                }
+            }
+        }
+        return passwords;
+    }
+
+    /** A file without its objects, and without the name that it had before a move. */
+    private static ChangedFile withOnlyEntries(ChangedFile file, List<SettingChange> entries) {
+        return new ChangedFile(
+                file.pathBefore().map(former -> file.path()),
+                file.pathAfter(),
+                file.indexBefore(),
+                file.indexAfter(),
+                file.isDirectory(),
+                file.guest(),
+                List.of(),
+                file.hasOtherLines() || !file.objects().isEmpty() || file.paths().size() > 1,
+                entries);
+    }
+
+    /** Whether the user may know that the file of a guest has changed. */
+    private boolean allowsGuestOf(ChangedFile file) throws IOException {
+        if (file.guest().isEmpty() || (auditsAllGuests && user.refusedGuests().isEmpty())) {
+            return auditsAllGuests;
+        }
+        GuestLife guest = guests.of(file.guest().get());
+        long id = guest.path().id();
+        return auditsAllGuests
+                ? guest.isDestroyed() || !user.refusedGuests().contains(id)
+                : !guest.isDestroyed() && user.auditsGuest(id);
+    }
+
+    private List<ObjectChange> objectsOf(ChangedFile file) throws IOException {
+        List<ObjectChange> objects = file.objects();
+        if (file.guest().isPresent() && !allowsGuestOf(file)) {
+            return List.of();
+        }
+        if (file.guest().isPresent() && !auditsAllGuests) {
+            GuestLife guest = guests.of(file.guest().get());
+            // A file that was renamed also has the objects of its former name.
+            OptionalLong id = OptionalLong.of(guest.path().id());
+            objects = objects.stream().filter(object -> object.key().guest().equals(id)).toList();
+            if (isFromBefore(file, guest)) {
+                objects = withoutEarlierValues(objects);
+            }
+        }
+        List<ObjectChange> allowed = new ArrayList<>();
+        for (ObjectChange object : objects) {
+            if (allows(object.key(), file)) {
+                allowed.add(masked(object));
+            }
+        }
+        return allowed;
+    }
+
+    private ChangedObject withMaskedEvents(ChangedObject object) {
+        return new ChangedObject(
+                object.key(),
+                object.file(),
+                object.sections(),
+                object.events().stream().map(this::masked).toList(),
+                List.of(),
+                object.isRoutine());
+    }
+
+    /** An event without the guests and paths in it that the user may not see. */
+    private Event masked(Event event) {
+        if (event instanceof Event.Cloned clone) {
+            return new Event.Cloned(
+                    masked(new ObjectKey(ObjectKind.VM, clone.source())).name(), clone.node());
+        }
+        if (event instanceof Event.DiskReassigned disk) {
+            return new Event.DiskReassigned(
+                    masked(disk.source()), disk.from(), masked(disk.target()), disk.to());
+        }
+        if (event instanceof Event.FileMoved) {
+            return new Event.FileMoved(SecretSettings.MASK);
+        }
+        return event instanceof Event.MovedAside
+                ? new Event.MovedAside(SecretSettings.MASK)
+                : event;
+    }
+
+    private ObjectKey masked(ObjectKey guest) {
+        return auditsAllGuests || guest.guest().stream().anyMatch(user::auditsGuest)
+                ? guest
+                : new ObjectKey(guest.kind(), SecretSettings.MASK);
+    }
+
+    /** Whether the earlier version of a file may be that of an earlier guest with the same id. */
+    static boolean isFromBefore(ChangedFile file, GuestLife guest) {
+        return file.indexBefore() < guest.firstIndex();
+    }
+
+    private boolean allows(ObjectKey key, ChangedFile file) throws IOException {
+        return (key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL)
+                ? auditsAllGuests || file.guest().isPresent()
+                : privileges.mayRead(key);
+    }
+
+    private static List<ObjectChange> withoutEarlierValues(List<ObjectChange> objects) {
+        List<ObjectChange> later = new ArrayList<>();
+        for (ObjectChange object : objects) {
+            List<SettingChange> settings =
+                    object.settings().stream()
+                            .filter(setting -> setting.after().isPresent())
+                            .map(setting -> with(setting, Optional.empty(), setting.after()))
+                            .toList();
+            if (!settings.isEmpty()) {
+                later.add(new ObjectChange(object.key(), object.effect(), settings));
+            }
+        }
+        return later;
+    }
+
+    private static ObjectChange masked(ObjectChange object) {
+        ObjectKind kind = object.key().kind();
+        List<SettingChange> settings =
+                object.settings().stream().map(setting -> masked(kind, setting)).toList();
+        return new ObjectChange(object.key(), object.effect(), settings);
+    }
+
+    /** A setting without secrets, and without its values unless it is listed. */
+    static SettingChange masked(ObjectKind kind, SettingChange setting) {
+        UnaryOperator<String> mask = value -> masked(kind, setting.name(), value);
+        return with(setting, setting.before().map(mask), setting.after().map(mask));
+    }
+
+    static String masked(ObjectKind kind, String setting, String value) {
+        return isListed(kind, setting)
+                ? Disclosure.WITHOUT_SECRETS.of(kind, setting, value)
+                : SecretSettings.MASK;
+    }
+
+    static boolean isListed(ObjectKind kind, String setting) {
+        return switch (kind) {
+            case VM, CONTAINER ->
+                    Device.of(setting).isPresent() || OF_GUEST.matcher(setting).matches();
+            case NODE, DATACENTER -> OF_NODE_OR_DATACENTER.matcher(setting).matches();
+            case USER, TOKEN, GROUP, ROLE, POOL -> OF_ACCESS.matcher(setting).matches();
+            case STORAGE -> OF_STORAGE.matcher(setting).matches();
+            case REALM -> OF_REALM.matcher(setting).matches();
+            case ZONE, VNET, SUBNET, SDN_CONTROLLER, IPAM, SDN_DNS ->
+                    OF_SDN.matcher(setting).matches();
+            default -> true; // permissions, rules and jobs, which Proxmox shows whole
+        };
+    }
+
+    private static SettingChange with(
+            SettingChange setting, Optional<String> before, Optional<String> after) {
+        return new SettingChange(setting.name(), setting.form(), before, after);
+    }
+}

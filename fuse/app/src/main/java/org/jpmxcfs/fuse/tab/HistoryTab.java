@@ -1,0 +1,237 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
+import org.jpmxcfs.fuse.history.undo.ReversingEdits;
+import org.jpmxcfs.fuse.history.undo.UndoOptions;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * Answers the requests of the tab. It changes nothing. A worker of pvedaemon waits for each answer,
+ * so none takes long, and none starts a program of Proxmox. Any thread.
+ *
+ * @param node the name of this node
+ * @param isUpToDate false while an observer has lost track, and so may take a guest for the earlier
+ *     one with its id
+ * @param notes see {@link TabChanges#notes}
+ * @param workMax after which a request is refused
+ */
+public record HistoryTab(
+        String node,
+        HistoryService history,
+        SharedFiles tree,
+        BooleanSupplier isUpToDate,
+        Supplier<List<String>> notes,
+        Duration workMax) {
+    /** A search ends after this time, and the next page continues it. */
+    private static final Duration SEARCH_MAX = Duration.ofMillis(700);
+
+    /** pvedaemon has given up by then. */
+    public static final Duration WORK_MAX = Duration.ofSeconds(2);
+
+    private static final int BATCH_CHANGES = 50;
+
+    /** So many changes before a batch are read, too, to find those that its edits reverse. */
+    private static final int LOOKBACK_CHANGES = 50;
+
+    private static final int PAGE_ROWS_MAX = 500;
+
+    /** One page of the changes that a user may see. */
+    public TabChanges changes(TabUser user, TabQuery query) throws IOException {
+        return read(reader -> page(reader.view(), user, query));
+    }
+
+    /** Who set each present setting of a guest. */
+    public TabBlame blame(TabUser user, long guest) throws IOException {
+        return read(
+                reader -> {
+                    HistoryView view = reader.view();
+                    return TabBlame.of(
+                            node,
+                            view,
+                            present(view, user, guest),
+                            new AllowList(user, view, node));
+                });
+    }
+
+    /** Plans to undo what a change did to the configuration of a guest. */
+    public TabUndo undo(TabUser user, long guest, long number) throws IOException {
+        return read(reader -> plan(reader, user, present(reader.view(), user, guest), number));
+    }
+
+    /** The findings of {@code check}. They name objects of all kinds. */
+    public static Findings findings(TabUser user, Supplier<Findings> check)
+            throws RefusedException {
+        if (!user.auditsEverything()) {
+            throw new RefusedException(
+                    "findings name guests, users, storages and networks",
+                    "they need the role PVEAuditor on /");
+        }
+        return check.get();
+    }
+
+    private <R> R read(HistoryService.Query<R> query) throws IOException {
+        if (!isUpToDate.getAsBoolean()) {
+            throw new RefusedException(
+                    "the history on %s is not up to date".formatted(node),
+                    "see 'jpmxcfs health' there");
+        }
+        try {
+            return history.read(workMax, query);
+        } catch (HistoryUnavailableException unavailable) {
+            throw new RefusedException(
+                    "the history on %s cannot answer now: %s"
+                            .formatted(node, unavailable.getMessage()),
+                    "try again, or use 'jpmxcfs history' there");
+        }
+    }
+
+    private TabChanges page(HistoryView view, TabUser user, TabQuery query) throws IOException {
+        Subject subject = subject(view, user, query);
+        TabRows shown = new TabRows(new AllowList(user, view, node), query);
+        long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
+        List<TabChanges.Row> rows = new ArrayList<>();
+        int count = 0;
+        long before = query.before();
+        do {
+            List<Change> read =
+                    view.newest(
+                            ChangeQuery.of(subject, filter(query, before)),
+                            LOOKBACK_CHANGES + BATCH_CHANGES);
+            Map<Long, ChangeHead> reversed = ReversingEdits.in(read);
+            List<Change> batch =
+                    read.subList(Math.max(0, read.size() - BATCH_CHANGES), read.size());
+            for (int i = batch.size() - 1; i >= 0; i--) {
+                if (count == query.limit() || rows.size() >= PAGE_ROWS_MAX) {
+                    return new TabChanges(node, rows, before, notes.get());
+                }
+                count += rows.addAll(shown.of(batch.get(i), reversed)) ? 1 : 0;
+                before = batch.get(i).head().number();
+            }
+            if (batch.size() < BATCH_CHANGES) {
+                return new TabChanges(node, rows, 0, notes.get());
+            }
+        } while (System.nanoTime() - deadlineNanos < 0);
+        return new TabChanges(node, rows, before, notes.get());
+    }
+
+    private static ChangeFilter filter(TabQuery query, long before) {
+        Optional<Moment> until =
+                before > 0 ? Optional.of(Moment.after(before - 1)) : time(query.until(), 999);
+        return new ChangeFilter(time(query.since(), 0), until, Optional.empty(), path -> true);
+    }
+
+    private static Optional<Moment> time(long seconds, long millis) {
+        return seconds == 0
+                ? Optional.empty()
+                : Optional.of(Moment.at(Instant.ofEpochSecond(seconds).plusMillis(millis)));
+    }
+
+    private Subject subject(HistoryView view, TabUser user, TabQuery query) throws IOException {
+        if (query.guest() != 0) {
+            return new Subject.OfGuest(present(view, user, query.guest()));
+        }
+        return query.node().isEmpty()
+                ? Subject.OfPath.EVERYTHING
+                : new Subject.OfPath(GuestPath.NODES + query.node());
+    }
+
+    private GuestLife present(HistoryView view, TabUser user, long id) throws IOException {
+        return view.guests().withId(id).stream()
+                .filter(guest -> !guest.isDestroyed() && user.auditsGuest(id))
+                .findFirst()
+                .orElseThrow(() -> new RefusedException("there is no guest " + id, ""));
+    }
+
+    private TabUndo plan(HistoryReader reader, TabUser user, GuestLife guest, long number)
+            throws IOException {
+        ChangedFile file =
+                reader.view().change(number).stream()
+                        .flatMap(change -> change.files().stream())
+                        .filter(one -> one.isOf(guest) && GuestPath.parse(one.path()) != null)
+                        .filter(one -> !AllowList.isFromBefore(one, guest))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new RefusedException(
+                                                "%s has no change %d of its settings"
+                                                        .formatted(guest.key(), number),
+                                                ""));
+        // One file only: the change may have touched others, which the user may not see.
+        UndoPlan plan =
+                reader.planUndo(
+                        RestorationTarget.of(tree),
+                        new UndoOptions(
+                                true, new AllowList(user, reader.view(), node)::author, true),
+                        undo -> undo.of(number, new Subject.OfPath(file.path())));
+        String label = plan.changes().get(0).label();
+        // A finding may name guests and storages that the user may not see.
+        if (!plan.findings().isEmpty()) {
+            throw new RefusedException(
+                    "change %s cannot be undone: it would add a finding".formatted(label),
+                    "'jpmxcfs undo %s' in a root shell names it".formatted(label));
+        }
+        for (Action action : plan.files().actions()) {
+            GuestPath path = GuestPath.parse(action.path());
+            if (action.guestUpdate().isPresent() && path.id() == guest.path().id()) {
+                TabUndo.Parts parts = TabUndo.Parts.of(action.guestUpdate().get(), user);
+                return new TabUndo(
+                        node,
+                        ProxmoxApi.route(path),
+                        ProxmoxApi.digest(action.present().orElseThrow()),
+                        parts.settings(),
+                        parts.requests(),
+                        parts.forRoot(),
+                        "jpmxcfs undo " + label,
+                        plan.notes(),
+                        false);
+            }
+        }
+        if (!plan.isEmpty()) {
+            throw new RefusedException(
+                    "change %s cannot be undone by requests to Proxmox".formatted(label),
+                    "run 'jpmxcfs undo %s' in a root shell".formatted(label));
+        }
+        // An empty plan has notes if the undo is pending. The route shows only the first note.
+        String reason =
+                plan.notes().isEmpty()
+                        ? "change %s is undone already".formatted(label)
+                        : String.join("; ", plan.notes());
+        return new TabUndo(
+                node,
+                ProxmoxApi.route(guest.path()),
+                "",
+                List.of(),
+                List.of(),
+                List.of(),
+                "jpmxcfs undo " + label,
+                List.of(reason),
+                true);
+    }
+}

@@ -1,0 +1,49 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.view.Blame;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+
+/**
+ * The present settings of a guest and its firewall, each with the change that set it.
+ *
+ * @param source the node whose history it is
+ */
+public record TabBlame(String source, List<Line> settings) {
+    /**
+     * A setting, or one line of it. The other fields are as in {@link TabChanges.Row}; they are 0
+     * or empty if the value is older than the history or the guest.
+     */
+    public record Line(
+            String name, String value, long number, String changeName, long time, String user) {}
+
+    static TabBlame of(String source, HistoryView view, GuestLife guest, AllowList allowed)
+            throws IOException {
+        Subject subject = new Subject.OfGuest(guest);
+        List<Line> lines = new ArrayList<>();
+        for (Blame blame : view.blame(subject)) {
+            if (blame.isInternal() || TabRows.isBookkeeping(blame.key(), blame.setting())) {
+                continue;
+            }
+            // A firewall may be left over from an earlier guest with the same id.
+            Optional<ChangeHead> head =
+                    blame.setBy().filter(change -> change.number() >= guest.firstIndex());
+            String value = AllowList.masked(blame.key().kind(), blame.setting(), blame.value());
+            lines.add(
+                    new Line(
+                            blame.label(subject),
+                            TabRows.shortened(value),
+                            head.map(ChangeHead::number).orElse(0L),
+                            head.map(ChangeHead::label).orElse(""),
+                            head.map(TabRows::seconds).orElse(0L),
+                            head.map(allowed::author).orElse("")));
+        }
+        return new TabBlame(source, lines);
+    }
+}

@@ -1,0 +1,41 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.util.List;
+
+/**
+ * One page of a tab. Its fields are those of the routes below {@code /cluster/jpmxcfs}.
+ *
+ * @param source the node whose history it is; numbers mean nothing in that of another
+ * @param changes the newest first
+ * @param older the value of {@code before} for the next page; 0 at the end
+ * @param notes sentences about the nodes whose changes have no user
+ */
+public record TabChanges(String source, List<Row> changes, long older, List<String> notes) {
+    /**
+     * What a change did to one object.
+     *
+     * @param changeName the same on every node
+     * @param time in seconds since 1970
+     * @param user empty if it is unknown
+     * @param summary in the words of {@code jpmxcfs history}
+     * @param guest the id of the guest if the change may be undone in the tab, otherwise 0
+     */
+    public record Row(
+            long number,
+            String changeName,
+            long time,
+            String user,
+            String node,
+            String object,
+            String action,
+            String summary,
+            List<Setting> settings,
+            long guest) {}
+
+    /**
+     * A changed setting. Of a list, only the items that went and came are given.
+     *
+     * @param before null if it was not set, as {@code after}
+     */
+    public record Setting(String name, String before, String after) {}
+}

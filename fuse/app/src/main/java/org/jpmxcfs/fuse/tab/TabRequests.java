@@ -1,0 +1,26 @@
+package org.jpmxcfs.fuse.tab;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
+
+/** What the tab's package asks at the daemon's socket. The history process answers. */
+public final class TabRequests {
+    private TabRequests() {}
+
+    /** Asks for the changes that the History tab shows a user of Proxmox. */
+    @JsonTypeName("tab-changes")
+    public record ListChanges(TabUser user, TabQuery query) implements Request<TabChanges> {}
+
+    /** Asks who set each present setting of a guest. */
+    @JsonTypeName("tab-blame")
+    public record ListBlame(TabUser user, long guest) implements Request<TabBlame> {}
+
+    /** Asks how the History tab can undo a change of a guest. Nothing is changed. */
+    @JsonTypeName("tab-undo")
+    public record PlanUndo(TabUser user, long guest, long change) implements Request<TabUndo> {}
+
+    /** Asks for the findings of {@code check}. */
+    @JsonTypeName("tab-findings")
+    public record ListFindings(TabUser user) implements Request<Findings> {}
+}

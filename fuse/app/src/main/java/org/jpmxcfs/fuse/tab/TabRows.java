@@ -1,0 +1,180 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.fuse.tab.TabChanges.Row;
+import org.jpmxcfs.fuse.tab.TabChanges.Setting;
+
+/**
+ * Turns changes into the rows of a tab. The filters see only what the user may see: otherwise they
+ * would tell what is hidden.
+ */
+record TabRows(AllowList allowed, TabQuery query) {
+    private static final String CHANGED = "changed";
+    private static final String CREATED = "created";
+
+    /** The events that have a word of their own in the column "Action"; the first one counts. */
+    private static final List<Map.Entry<Class<? extends Event>, String>> ACTIONS =
+            List.of(
+                    Map.entry(Event.Created.class, CREATED),
+                    Map.entry(Event.GuestCreated.class, CREATED),
+                    Map.entry(Event.Cloned.class, "cloned"),
+                    Map.entry(Event.Restored.class, "restored"),
+                    Map.entry(Event.Destroyed.class, "destroyed"),
+                    Map.entry(Event.MovedAside.class, "moved aside"),
+                    Map.entry(Event.Removed.class, "removed"),
+                    Map.entry(Event.RolledBack.class, "rolled back"),
+                    Map.entry(Event.SnapshotTaken.class, "snapshot taken"),
+                    Map.entry(Event.SnapshotDeleted.class, "snapshot deleted"),
+                    Map.entry(Event.Migrated.class, "migrated"));
+
+    /** Proxmox generates these for a guest, so they are listed only in the row of an edit. */
+    private static final Set<String> GENERATED = Set.of("meta", "vmgenid");
+
+    /** Of one change; a takeover may replace every guest. */
+    private static final int ROWS_MAX = 100;
+
+    private static final int VALUE_CHARACTERS_MAX = 2_000;
+
+    /**
+     * The rows of a change; none if it is hidden or does not match.
+     *
+     * @param reversed by the number of an edit, the change that it reverses
+     */
+    List<Row> of(Change change, Map<Long, ChangeHead> reversed) throws IOException {
+        ChangeHead head = change.head();
+        if (!query.wantsUser(allowed.author(head)) || !query.wantsTime(seconds(head))) {
+            return List.of();
+        }
+        Optional<ChangeHead> undone = Optional.ofNullable(reversed.get(head.number()));
+        List<Row> rows = new ArrayList<>();
+        for (ChangedObject object : allowed.objectsOf(change)) {
+            if (!object.isRoutine() && (!query.destroyed() || object.has(Event.Destroyed.class))) {
+                rows.add(row(head, object, undone));
+            }
+        }
+        rows.removeIf(row -> !query.setting().isEmpty() && row.settings().isEmpty());
+        if (rows.size() > ROWS_MAX) {
+            String more = "and %d more".formatted(rows.size() - ROWS_MAX);
+            rows.subList(ROWS_MAX, rows.size()).clear();
+            rows.add(row(head, more, CHANGED, CHANGED, List.of(), 0));
+        }
+        return rows;
+    }
+
+    private Row row(ChangeHead head, ChangedObject object, Optional<ChangeHead> undone) {
+        List<Setting> settings = new ArrayList<>();
+        object.sections().forEach(section -> settings.addAll(settingsOf(section)));
+        settings.removeIf(setting -> !query.wantsSetting(setting.name()));
+        String word =
+                ACTIONS.stream()
+                        .filter(action -> object.has(action.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findFirst()
+                        .orElse(CHANGED);
+        if (object.key().kind().isGuest() && !word.equals(CHANGED)) {
+            settings.removeIf(setting -> GENERATED.contains(setting.name()));
+        }
+        boolean isFirstSeen = word.equals(CREATED) && head.takeover().isPresent();
+        boolean isUndoable =
+                object.key().kind().isGuest()
+                        && word.equals(CHANGED)
+                        && !object.sections().isEmpty();
+        long guest = isUndoable ? object.key().guest().orElse(0) : 0;
+        String action = isFirstSeen ? "first seen" : word;
+        String summary = isFirstSeen ? action : ChangeWords.of(head, object).what();
+        // The tab undoes by ordinary requests, which have no mark of an undo.
+        if (isUndoable && undone.isPresent() && head.undo().isEmpty()) {
+            summary = "undo of " + undone.get().label() + ": " + summary;
+        }
+        return row(head, object.label(), action, summary, settings, guest);
+    }
+
+    private Row row(
+            ChangeHead head,
+            String object,
+            String action,
+            String summary,
+            List<Setting> settings,
+            long guest) {
+        return new Row(
+                head.number(),
+                head.label(),
+                seconds(head),
+                allowed.author(head),
+                allowed.node(head),
+                object,
+                action,
+                summary,
+                settings,
+                guest);
+    }
+
+    static long seconds(ChangeHead head) {
+        return head.timeMillis() / 1_000;
+    }
+
+    private static List<Setting> settingsOf(ObjectChange change) {
+        ObjectKey key = change.key();
+        String section = key.section();
+        if (key.isSnapshot() && change.effect() != Effect.CHANGED) {
+            // It repeats all settings of its guest, and changes none.
+            String name = section.substring(ObjectKey.SNAPSHOT.length());
+            boolean isAdded = change.effect() == Effect.ADDED;
+            return List.of(new Setting("snapshot", isAdded ? null : name, isAdded ? name : null));
+        }
+        boolean isPlain = List.of("", "options", "rules", GuestLife.LOCATION).contains(section);
+        return change.settings().stream()
+                .filter(setting -> !isBookkeeping(key, setting.name()))
+                .map(setting -> setting(isPlain ? "" : section + ": ", setting))
+                .toList();
+    }
+
+    static boolean isBookkeeping(ObjectKey key, String name) {
+        return key.kind().isGuest()
+                && GuestSettings.isState(name)
+                && !name.equals(GuestSettings.DELETE);
+    }
+
+    /** A setting whose values are masked already. */
+    static Setting setting(String prefix, SettingChange change) {
+        // A list that was only reordered is shown whole.
+        boolean isByItems =
+                change.form() != ValueForm.TEXT
+                        && !(change.added().isEmpty() && change.removed().isEmpty());
+        return new Setting(
+                prefix + change.name(),
+                shown(isByItems ? joined(change.form(), change.removed()) : change.before()),
+                shown(isByItems ? joined(change.form(), change.added()) : change.after()));
+    }
+
+    private static Optional<String> joined(ValueForm form, List<String> items) {
+        return items.isEmpty() ? Optional.empty() : Optional.of(form.join(items));
+    }
+
+    private static String shown(Optional<String> value) {
+        return value.map(TabRows::shortened).orElse(null);
+    }
+
+    static String shortened(String text) {
+        return text.codePointCount(0, text.length()) <= VALUE_CHARACTERS_MAX
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, VALUE_CHARACTERS_MAX)) + "...";
+    }
+}

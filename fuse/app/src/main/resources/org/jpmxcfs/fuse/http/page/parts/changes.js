@@ -1,0 +1,86 @@
+/** A list of changes in the words of `jpmxcfs history`; each leads to what it did. */
+import { html, nothing } from '../lib/lit-html.js';
+import { repeat } from '../lib/directives/repeat.js';
+import { address } from '../route.js';
+import { clock, day, moment } from '../text.js';
+import { undoButton } from './undo.js';
+
+/** Changes, as /changes tells them, under the days that they were made on. */
+export function changeList(changes) {
+  let lastDay;
+  return html`
+    <ol class="changes">
+      ${repeat(changes, change => change.firstIndex, change => {
+        const heading = day(change.timeMillis);
+        const isNew = heading !== lastDay;
+        lastDay = heading;
+        return html`${isNew ? html`<li class="day">${heading}</li>` : nothing}${changeRow(change)}`;
+      })}
+    </ol>`;
+}
+
+function changeRow(change) {
+  return html`
+    <li class="undoable">
+      <a class="change" href=${differenceAddress(change)}>
+        <time datetime=${new Date(change.timeMillis).toISOString()}>${clock(change.timeMillis)}</time>
+        <span class="summary">${change.summary.map(({ object, what }) => html`<span><b>${object}</b> ${what}</span>`)}</span>
+        <span class="who">${signature(change)} #${change.index} ${change.changeName}</span>
+      </a>
+      ${undoButton(change.index)}
+    </li>`;
+}
+
+/** The difference of the one file of a change; of several, that of the guest among them, else that of the tree. */
+function differenceAddress({ files, firstIndex, index }) {
+  const pathOf = file => file.pathAfter ?? file.pathBefore;
+  const guests = files.filter(file => isGuestPath(pathOf(file)));
+  const [file] = [files, guests].find(some => some.length === 1) ?? [];
+  return file
+    ? address('files', pathOf(file), { from: file.indexBefore, to: file.indexAfter })
+    : address('files', '', { from: firstIndex - 1, to: index });
+}
+
+/** Whether a path is that of a guest's configuration. */
+export function isGuestPath(path) {
+  return /^nodes\/[^/]+\/(qemu-server|lxc)\/\d+\.conf$/.test(path);
+}
+
+/** A path with its last name standing out, and the name of the guest that the file configures. */
+export function pathText(path, guestName) {
+  const cut = path.lastIndexOf('/') + 1;
+  return html`<span class="path" title=${path}
+    >${cut ? html`<span class="parents">${path.slice(0, cut)}</span>` : nothing}<b>${path.slice(cut) || '/'}</b>${guestText(guestName)}</span>`;
+}
+
+/** The name of a guest behind its file or id; nothing if it has none. */
+export function guestText(name) {
+  return name ? html`<span class="guest">${name}</span>` : nothing;
+}
+
+/** What stands for the node in entries from before there was a cluster, where no name is known. */
+const NO_NODE = '0';
+
+/** Who made an edit, with what, and on which node; where nobody knows who, only the node. */
+export function author({ by, nodeName }) {
+  const node = nodeName === NO_NODE ? '' : nodeName;
+  if (!by) {
+    return node ? html`<b>${node}</b>` : 'unknown';
+  }
+  return html`<b>${by.user}</b>${by.program && ` with ${by.program}`}${node && ` on ${node}`}`;
+}
+
+/** Who made a change of /changes or /blame, and on which node. */
+export function signature({ author: name, nodeName }) {
+  return author({ by: name && { user: name }, nodeName });
+}
+
+/** The name of who made an edit, else of the node that it was made on. */
+export function person({ by, nodeName }) {
+  return by?.user ?? nodeName;
+}
+
+/** An edit in a line of plain text. */
+export function editText(edit) {
+  return `${moment(edit.timeMillis)}, ${person(edit)}`;
+}

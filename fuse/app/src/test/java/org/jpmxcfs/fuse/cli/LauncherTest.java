@@ -1,0 +1,587 @@
+package org.jpmxcfs.fuse.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.control.ControlClient;
+import org.jpmxcfs.fuse.control.ControlServer;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.RefusedException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher in an installed layout, with a script in the place of Java. */
+class LauncherTest {
+    private static final int SECONDS_MAX = 120;
+    private static final String MAKES = "-XX:ArchiveClassesAtExit=";
+    private static final String MAKE =
+            "for word in $*; do case $word in " + MAKES + "*) echo >${word#*=};; esac; done;";
+    private static final int OTHER_USER = 65534;
+    private static final String SAY = "printf '%s\\n' \"$@\"";
+
+    @TempDir Path dir;
+
+    private String mountTimeout = "" + SECONDS_MAX;
+    private Path crashes;
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.createDirectories(dir.resolve("share"));
+        for (String script : List.of("jpmxcfs", "jpmxcfs-ask.pl", "jpmxcfs-train.sh")) {
+            Files.copy(
+                    Path.of("../bin", script),
+                    dir.resolve("share").resolve(script),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Files.createFile(dir.resolve("share/jpmxcfs.jar"));
+        Files.writeString(dir.resolve("share/build-id"), "one\n");
+        Files.writeString(dir.resolve("share/version"), "1.0.0+x\n");
+        Files.createDirectories(dir.resolve("java/bin"));
+        crashes = Files.createDirectories(dir.resolve("tmp"));
+        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    }
+
+    /** After a mount, a background job of the launcher still writes to the test directory. */
+    @AfterEach
+    void awaitBackgroundWork() {
+        assertTrue(Polling.await(Duration.ofSeconds(SECONDS_MAX), () -> !isLauncherRunning()));
+    }
+
+    @Test
+    void shouldRunTheJarBesideItWhenCalledThroughALink() throws Exception {
+        // given
+        java(SAY);
+        Files.createDirectory(dir.resolve("bin"));
+        Path link = dir.resolve("bin/jpmxcfs");
+        Files.createSymbolicLink(link, Path.of("../share/jpmxcfs"));
+
+        // when
+        CommandRun run = launch(link, "status", "/a b");
+
+        // then
+        List<String> arguments = run.out().lines().toList();
+        assertTrue(arguments.contains("-Djpmxcfs.version=1.0.0+x"), run::toString);
+        assertTrue(arguments.contains("-Djdk.lang.Process.launchMechanism=FORK"), run::toString);
+        int jar = arguments.indexOf("-jar");
+        assertEquals(
+                List.of(dir.resolve("share/jpmxcfs.jar").toString(), "status", "/a b"),
+                arguments.subList(jar + 1, arguments.size()));
+        assertEquals(0, run.status());
+    }
+
+    @Test
+    void shouldPassEachByteBetweenTheDaemonAndTheUserWithoutJava() throws Exception {
+        // given
+        String word = "a \"b\"\n\\c";
+        String text = "grüße\0\n".repeat(10_000) + "x";
+        List<Request.Run> asked = new CopyOnWriteArrayList<>();
+
+        // when
+        CommandRun run =
+                launchBeside(
+                        request -> {
+                            asked.add(request);
+                            return output(2, text, "no", false);
+                        },
+                        "show",
+                        word);
+
+        // then
+        assertEquals(new CommandRun(2, text, "no"), run);
+        List<String> words = List.of("show", word, dir.toString());
+        String here = Path.of("").toRealPath().toString();
+        assertEquals(List.of(new Request.Run(words, here, 0, false, "one")), asked);
+    }
+
+    @Test
+    void shouldStartJavaIfTheDaemonRefuses() throws Exception {
+        CommandRun run =
+                launchBeside(
+                        request -> {
+                            throw new RefusedException("too large", "");
+                        },
+                        "diff");
+
+        assertEquals(new CommandRun(0, "started\n", ""), run);
+    }
+
+    @Test
+    void shouldStartJavaIfTheDaemonIsStuck() throws Exception {
+        Semaphore goOn = new Semaphore(0);
+
+        CommandRun run =
+                launchBeside(
+                        request -> {
+                            goOn.acquireUninterruptibly();
+                            return output(0, "late", "", false);
+                        },
+                        "health");
+        goOn.release();
+
+        assertEquals(new CommandRun(0, "started\n", ""), run);
+    }
+
+    @Test
+    void shouldStartJavaAndLeaveNoProcessIfOnlyTheMountIsStuck() throws Exception {
+        // given a file whose reader waits until somebody writes
+        assertEquals(0, new ProcessBuilder("mkfifo", dir + "/.jpmxcfs").start().waitFor());
+
+        // when
+        CommandRun run = launchBeside(request -> output(0, "OK", "", true), "health");
+
+        // then; and no process of the launcher is left after each test
+        assertEquals(new CommandRun(0, "started\n", ""), run);
+    }
+
+    private static Request.Output output(int status, String out, String err, boolean hasMount) {
+        return new Request.Output(
+                status,
+                out.getBytes(StandardCharsets.UTF_8),
+                err.getBytes(StandardCharsets.UTF_8),
+                "",
+                hasMount);
+    }
+
+    /** Runs a command about the test's directory, for which this handler is the daemon. */
+    private CommandRun launchBeside(
+            Handlers.Handler<Request.Run, Request.Output> daemon, String... words)
+            throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root may ask a daemon");
+        java("echo started");
+        Handlers handlers = new Handlers();
+        Request.Run probe = new Request.Run(List.of(), "", 0, false, "");
+        handlers.answer(
+                Request.Run.class,
+                request ->
+                        request.equals(probe) ? output(0, "", "", false) : daemon.handle(request));
+        try (ControlServer server = new ControlServer(DaemonSockets.of(dir), handlers)) {
+            server.start(true);
+            ControlClient.ask(dir, probe); // loads classes, for which the launcher would not wait
+            return launch(
+                    Stream.concat(Stream.of(words), Stream.of(dir.toString()))
+                            .toArray(String[]::new));
+        }
+    }
+
+    @Test
+    void shouldMountWithTheOptionsOfTheOriginalUnderItsName() throws Exception {
+        // given
+        java("echo \"mounted $*\"");
+        Path link = dir.resolve("pmxcfs");
+        Files.createSymbolicLink(link, Path.of("share/jpmxcfs"));
+
+        // when
+        CommandRun run = launch(link, "-l", "-d");
+
+        // then
+        assertTrue(run.out().endsWith(" mount --detached /etc/pve -l -d\n"), run::toString);
+        assertTrue(run.out().contains(" -Djpmxcfs.name=pmxcfs "), run::toString);
+        assertEquals("", run.err());
+    }
+
+    @Test
+    void shouldReturnWhenTheDaemonSaysItIsMountedAndLeaveItRunning() throws Exception {
+        // given
+        Path pid = dir.resolve("pid");
+        String makesNoArchive = "case $* in *" + MAKES + "*) exit 1;; esac;";
+        java(makesNoArchive + "echo $$ >" + pid + "; echo 'mounted on /mnt/pve'; exec sleep 60");
+
+        // when
+        CommandRun run = launch("mount", "/mnt/pve");
+
+        // then
+        ProcessHandle daemon = daemon(pid).orElseThrow();
+        assertEquals("jpmxcfs: mounted on /mnt/pve\n", run.out());
+        assertEquals(0, run.status());
+        assertTrue(daemon.isAlive());
+        daemon.destroyForcibly();
+    }
+
+    @Test
+    void shouldShowTheReasonWhenTheDaemonCannotStart() throws Exception {
+        // given
+        java("echo 'jpmxcfs: group www-data is missing' >&2; exit 1");
+
+        // when
+        CommandRun run = launch("mount");
+
+        // then
+        assertEquals(new CommandRun(1, "", "jpmxcfs: group www-data is missing\n"), run);
+    }
+
+    @Test
+    void shouldTellTheSignalWhenTheDaemonIsKilledWhileItStarts() throws Exception {
+        // given
+        java("kill -9 $$");
+
+        // when
+        CommandRun run = launch("mount");
+
+        // then
+        assertEquals(1, run.status());
+        assertTrue(run.err().contains("killed by signal 9"), run.err());
+    }
+
+    @Test
+    void shouldStopTheDaemonWhenItDoesNotMountInTime() throws Exception {
+        // given
+        Path pid = dir.resolve("pid");
+        java("echo $$ >" + pid + "; exec sleep 60");
+        mountTimeout = "2";
+
+        // when
+        CommandRun run = launch("mount");
+
+        // then
+        assertEquals(1, run.status());
+        assertTrue(run.err().contains("not mounted after 2 s"), run.err());
+        daemon(pid).ifPresent(Workplace::awaitEnd);
+    }
+
+    @Test
+    void shouldStayInTheForegroundWhenAsked() throws Exception {
+        // given
+        java("echo \"$@\"; exit 3");
+
+        // when
+        CommandRun run = launch("mount", "-lf", "/mnt/pve");
+
+        // then
+        assertEquals(3, run.status());
+        assertFalse(run.out().contains("--detached"), run.out());
+    }
+
+    @Test
+    void shouldKeepTheNewestReportsOfCrashesOnly() throws Exception {
+        // given
+        java("echo 'mounted on /mnt/pve'");
+        for (int i = 1; i <= 7; i++) {
+            Path report = Files.createFile(dir.resolve("tmp/jpmxcfs-crash-" + i + ".log"));
+            Files.setLastModifiedTime(report, FileTime.fromMillis(i * 10_000L));
+        }
+
+        // when
+        launch("mount");
+
+        // then
+        try (Stream<Path> left = Files.list(dir.resolve("tmp"))) {
+            assertEquals(5, left.filter(file -> file.toString().endsWith(".log")).count());
+        }
+        assertTrue(Files.exists(dir.resolve("tmp/jpmxcfs-crash-3.log")));
+    }
+
+    /** Java writes memory into them, and lets everybody read them. */
+    @Test
+    void shouldLetOnlyItsOwnerReadReportsOfCrashes() throws Exception {
+        java("echo 'mounted on /mnt/pve'");
+        crashes = dir.resolve("crashes");
+
+        launch("mount");
+
+        assertEquals(
+                "rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(crashes)));
+    }
+
+    @Test
+    void shouldPassOverAJavaThatIsTooOld() throws Exception {
+        // given
+        java("echo this one is too old");
+        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"11.0.2\"\n");
+
+        // when
+        CommandRun run = launch("history");
+
+        // then: the machine's own Java runs instead, and can make nothing of an empty jar
+        assertFalse(run.out().contains("too old"), run.out());
+        assertEquals(1, run.status());
+    }
+
+    @Test
+    void shouldUseTheArchiveOfClassesOfThisBuildWhateverTheDatesAre() throws Exception {
+        // given
+        java(MAKE + SAY);
+        launch("--make-class-archive");
+        Path archive = dir.resolve("share/classes-17.jsa");
+        Files.setLastModifiedTime(archive, FileTime.from(Instant.EPOCH));
+
+        // when
+        CommandRun same = launch("history");
+        Files.writeString(dir.resolve("share/build-id"), "another\n");
+        CommandRun other = launch("history");
+
+        // then
+        String uses = "-XX:SharedArchiveFile=" + archive;
+        assertTrue(same.out().contains(uses), same.out());
+        assertFalse(other.out().contains(uses), other.out());
+    }
+
+    @Test
+    void shouldHaveAnArchiveOfClassesForMembersOfAClusterAlone() throws Exception {
+        // given
+        java(MAKE + SAY);
+        String data = "--data-dir=" + dir.resolve("data");
+        Files.createDirectories(dir.resolve("data/cluster"));
+        launch("--make-class-archive", data);
+
+        // when
+        CommandRun member = launch("mount", "--foreground", data);
+        CommandRun alone = launch("mount", "--foreground", data, "--local");
+
+        // then
+        String uses = "-XX:SharedArchiveFile=" + dir.resolve("share/classes-17-netty.jsa");
+        assertTrue(member.out().contains(uses), member.out());
+        assertFalse(alone.out().contains("-XX:SharedArchiveFile="), alone.out());
+    }
+
+    @Test
+    void shouldStartAMemberWithTheArchiveOfANodeAloneUntilItHasItsOwn() throws Exception {
+        // given
+        java(MAKE + SAY);
+        String data = "--data-dir=" + dir.resolve("data");
+        Files.createDirectories(dir.resolve("data/cluster"));
+        launch("--make-class-archive", "--local");
+
+        // when
+        CommandRun first = launch("mount", "--foreground", data);
+        launch("--make-class-archive", data);
+        CommandRun second = launch("mount", "--foreground", data);
+
+        // then
+        String uses = "-XX:SharedArchiveFile=" + dir.resolve("share/classes-17");
+        assertTrue(first.out().contains(uses + ".jsa"), first.out());
+        assertTrue(second.out().contains(uses + "-netty.jsa"), second.out());
+    }
+
+    @Test
+    void shouldNotMeetTheClusterOfThisMachineWhileItMakesTheArchiveOfClasses() throws Exception {
+        // given
+        Path said = dir.resolve("said");
+        java(MAKE + SAY + " >" + said);
+
+        // when
+        launch("--make-class-archive", "--local");
+
+        // then
+        List<String> arguments = Files.readAllLines(said);
+        assertTrue(arguments.contains("--engine=local"), arguments::toString);
+        String conf = "--corosync-conf=" + dir.resolve("tmp");
+        assertTrue(arguments.stream().anyMatch(it -> it.startsWith(conf)), arguments::toString);
+    }
+
+    @Test
+    void shouldSayInOneLineThatNoArchiveOfClassesCanBeMadeAndLeaveNothing() throws Exception {
+        // given
+        java("exit 1");
+
+        // when
+        CommandRun run = launch("--make-class-archive");
+
+        // then
+        assertEquals(1, run.status());
+        assertEquals(1, run.err().lines().count(), run.err());
+        assertTrue(run.err().contains("all works without"), run.err());
+        try (Stream<Path> left = Files.list(dir.resolve("tmp"))) {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    @Test
+    void shouldTryOnlyOnceForEachBuildToMakeTheArchiveOfClasses() throws Exception {
+        // given
+        assumeTrue(Files.isWritable(Path.of("/dev/fuse")), "archives are made with a mount");
+        Path tries = dir.resolve("tries");
+        java(
+                "case $* in *"
+                        + MAKES
+                        + "*) echo >>"
+                        + tries
+                        + "; exit 1;; esac;"
+                        + "echo 'mounted on /mnt/pve'");
+
+        // when
+        launch("mount");
+        Path failed = dir.resolve("share/classes-17.jsa.failed");
+        awaitFile(failed);
+        launch("mount");
+        Files.writeString(dir.resolve("share/build-id"), "another\n");
+        CommandRun forced = launch("--make-class-archive");
+
+        // then
+        assertEquals(1, forced.status());
+        assertEquals(2, Files.readAllLines(tries).size());
+    }
+
+    /** Else the owner could not build any more. */
+    @Test
+    void shouldGiveWhatRootHasBuiltToTheOwnerOfTheCheckout() throws Exception {
+        // given
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root changes owners");
+        java(SAY);
+        Path checkout = checkout();
+        for (Path file : filesBelow(checkout)) {
+            Files.setAttribute(file, "unix:uid", OTHER_USER);
+        }
+
+        // when
+        CommandRun run = launch(checkout.resolve("fuse/bin/jpmxcfs"), "history");
+
+        // then
+        assertTrue(run.out().endsWith("history\n"), run::toString);
+        assertTrue(Files.exists(checkout.resolve("fuse/target/jpmxcfs/built")));
+        for (Path file : filesBelow(checkout)) {
+            assertEquals(OTHER_USER, Files.getAttribute(file, "unix:uid"), file::toString);
+        }
+    }
+
+    @Test
+    void shouldRunTheWholeSuiteOrANamedTestWhereItIsAsked() throws Exception {
+        assertEquals(
+                "short: -Dit.groups=short -Dsimulation.seeds=200 -pl log -am",
+                chosenTests("-pl log -am"));
+        assertEquals("whole: -pl log -am", chosenTests("-pl log --all -am"));
+        assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));
+        assertEquals("whole: -pl fuse/mount -am", chosenTests("-pl fuse/mount -am --all"));
+        assertEquals("whole: -Dit.test=MountIT -Dit.excluded=", chosenTests("-Dit.test=MountIT"));
+    }
+
+    private static String chosenTests(String arguments) throws Exception {
+        return bash("choose_tests " + arguments + "; echo \"$tests: ${for_maven[*]}\"");
+    }
+
+    @Test
+    void shouldInstallForTestsOnlyWhatTheChosenModulesNeed() throws Exception {
+        assertEquals("", missingForTests("-pl log"));
+        assertEquals("", missingForTests("-pl=log -am"));
+        assertEquals("", missingForTests("-pl :jpmxcfs-log"));
+        assertEquals("", missingForTests("--projects org.jpmxcfs:jpmxcfs-log"));
+        assertEquals("sqlite3", missingForTests("--projects=log,:jpmxcfs-materializer"));
+        assertTrue(missingForTests("-pl transport").startsWith("libqb100 librrd8 "));
+        assertTrue(missingForTests("-pl fuse/history").contains("git"));
+        assertTrue(missingForTests("-pl :jpmxcfs-system-tests").contains("chromium"));
+        assertFalse(missingForTests("-pl bench").contains("chromium"));
+        assertTrue(missingForTests("-pl bench -am").contains("chromium"));
+        assertTrue(missingForTests("-pl log -amd").contains("chromium"));
+        assertTrue(missingForTests("-pl !log").contains("chromium"));
+        assertTrue(missingForTests("").contains("chromium"));
+    }
+
+    /** The packages that a machine without any would get. */
+    private static String missingForTests(String arguments) throws Exception {
+        return bash(
+                "missing=() tests=whole; command() { false; }; type() { false; };"
+                        + " has_library() { false; }; find_missing_for_tests "
+                        + arguments
+                        + "; echo \"${missing[@]##*|}\"");
+    }
+
+    /** What a script says that has the functions of a checkout. */
+    private static String bash(String script) throws Exception {
+        Process shell =
+                new ProcessBuilder("bash", "-c", "source ../bin/prepare.sh; " + script)
+                        .redirectErrorStream(true)
+                        .start();
+        return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+
+    /** A checkout in which a script stands for Maven. */
+    private Path checkout() throws IOException {
+        Path checkout = dir.resolve("checkout");
+        for (String module : List.of("log", "materializer", "transport", "fuse/app")) {
+            Files.createDirectories(checkout.resolve(module + "/src/main"));
+            Files.createFile(checkout.resolve(module + "/pom.xml"));
+        }
+        Files.createFile(checkout.resolve("pom.xml"));
+        Files.createFile(checkout.resolve("fuse/pom.xml"));
+        Files.createDirectories(checkout.resolve("fuse/src/build"));
+        Path bin = Files.createDirectory(checkout.resolve("fuse/bin"));
+        for (String script : List.of("jpmxcfs", "jpmxcfs-train.sh", "prepare.sh")) {
+            Files.copy(
+                    Path.of("../bin", script),
+                    bin.resolve(script),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Path maven = Files.createDirectory(dir.resolve("path")).resolve("mvn");
+        Files.writeString(
+                maven,
+                "#!/bin/sh\nmkdir -p log/target fuse/app/target && echo >fuse/target/jpmxcfs/jpmxcfs.jar\n");
+        assertTrue(maven.toFile().setExecutable(true));
+        return checkout;
+    }
+
+    private static List<Path> filesBelow(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.toList();
+        }
+    }
+
+    private boolean isLauncherRunning() {
+        return ProcessHandle.allProcesses()
+                .flatMap(process -> process.info().commandLine().stream())
+                .anyMatch(line -> line.contains(dir.resolve("share/jpmxcfs") + " "));
+    }
+
+    private static void awaitFile(Path file) {
+        assertTrue(
+                Polling.await(Duration.ofSeconds(SECONDS_MAX), () -> Files.exists(file)),
+                "not made: " + file);
+    }
+
+    private void java(String script) throws IOException {
+        Path java = dir.resolve("java/bin/java");
+        Files.writeString(java, "#!/bin/sh\n" + script + "\n");
+        assertTrue(java.toFile().setExecutable(true));
+    }
+
+    private CommandRun launch(String... arguments) throws Exception {
+        return launch(dir.resolve("share/jpmxcfs"), arguments);
+    }
+
+    private CommandRun launch(Path launcher, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(launcher.toString()));
+        command.addAll(List.of(arguments));
+        Path out = dir.resolve("out");
+        Path err = dir.resolve("err");
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .redirectOutput(out.toFile())
+                        .redirectError(err.toFile());
+        String path = dir.resolve("path") + ":" + System.getenv("PATH");
+        builder.environment().put("PATH", path);
+        builder.environment().put("JAVA_HOME", dir.resolve("java").toString());
+        builder.environment().put("JPMXCFS_MOUNT_TIMEOUT", mountTimeout);
+        builder.environment().put("JPMXCFS_CRASH_DIR", crashes.toString());
+        builder.environment().put("TMPDIR", dir.resolve("tmp").toString());
+        Process process = builder.start();
+        assertTrue(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS), "the launcher hangs");
+        return new CommandRun(process.exitValue(), Files.readString(out), Files.readString(err));
+    }
+
+    private static Optional<ProcessHandle> daemon(Path pid) throws IOException {
+        String number = Files.readString(pid, StandardCharsets.US_ASCII).strip();
+        return ProcessHandle.of(Long.parseLong(number));
+    }
+}

@@ -1,0 +1,178 @@
+package org.jpmxcfs.fuse.cli.hosted;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.text.Pager;
+import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cli.text.Terminal;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.historyprocess.NodeView;
+import org.jpmxcfs.log.util.RefusedException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What the history process runs, and its limits, with a command that does as the test says. */
+class CommandHostTest {
+    private final NodeView node =
+            new NodeView(
+                    Path.of("/mnt/pve"),
+                    true,
+                    new DataDirectory(Path.of("/data")),
+                    null,
+                    null,
+                    new Handlers());
+
+    private Duration timeLimit = Duration.ofMinutes(5);
+    private CommandHost host;
+    private Body body = command -> {};
+
+    private interface Body {
+        void run(Example command) throws IOException;
+    }
+
+    @Command(name = "example", mixinStandardHelpOptions = true)
+    final class Example extends PrintingCommand implements ReadingCommand {
+        @Option(names = "--fix")
+        boolean isFixing;
+
+        @Mixin NodeDirOption dataDir;
+
+        @Override
+        public boolean onlyReads() {
+            return !isFixing;
+        }
+
+        @Override
+        protected void run() throws IOException {
+            body.run(this);
+        }
+
+        void report() throws IOException {
+            try (Pager pager = Pager.on(out)) {
+                pager.out()
+                        .println(
+                                Terminal.ofOutput().red(dataDir.find() + " " + Terminal.columns()));
+            }
+            note("done");
+            exitStatus = 3;
+        }
+    }
+
+    @Test
+    void shouldGiveTheCommandTheDirectoryAndTheTerminalOfTheClient() throws IOException {
+        body = Example::report;
+
+        Request.Output output = run("--data-dir=../data");
+
+        assertEquals("\033[31m/data 99\033[0m\n", new String(output.out(), StandardCharsets.UTF_8));
+        assertEquals("jpmxcfs: done\n", new String(output.err(), StandardCharsets.UTF_8));
+        assertEquals(3, output.exitStatus());
+        assertTrue(output.pager().contains("less"), output.pager());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--fix", "--help", "--unknown", "@file"})
+    void shouldNotBeginWhatIsNoPlainReading(String word) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        body = command -> hasRun.set(true);
+
+        assertThrows(RefusedException.class, () -> run(word));
+        assertFalse(hasRun.get());
+    }
+
+    @Test
+    void shouldRefuseACommandAboutAnotherNode() {
+        body = Example::report;
+        assertRefused("the data in /other", "--data-dir=/other");
+
+        body = command -> LiveMount.at(Path.of("/mnt/other"));
+        assertRefused("the mount /mnt/other");
+    }
+
+    @Test
+    void shouldRefuseAClientOfAnotherBuild() {
+        Request.Run request = new Request.Run(List.of(), "/", 0, false, "other");
+
+        assertThrows(RefusedException.class, () -> host().handle(request));
+    }
+
+    @Test
+    void shouldEndACommandThatPrintsTooMuch() {
+        body = command -> Terminal.rawOutput().write(new byte[3 << 20]);
+
+        assertRefused("prints more than");
+    }
+
+    @Test
+    void shouldAnswerInTimeWhileACommandIsStuckAndRunNoOtherBesideIt() throws Exception {
+        // given
+        timeLimit = Duration.ofMillis(300);
+        Semaphore begun = new Semaphore(0);
+        Semaphore goOn = new Semaphore(0);
+        Semaphore ended = new Semaphore(0);
+        body =
+                command -> {
+                    begun.release();
+                    goOn.acquireUninterruptibly();
+                    try (ProgressLine progress = ProgressLine.on(null, "working")) {
+                        while (true) {
+                            progress.advance(1, 2);
+                            LockSupport.parkNanos(1_000_000);
+                        }
+                    } finally {
+                        ended.release();
+                    }
+                };
+
+        // when; on a busy machine the time may be over before it begins
+        do {
+            assertThrows(RefusedException.class, this::run);
+        } while (!begun.tryAcquire(1, TimeUnit.SECONDS));
+        assertThrows(RefusedException.class, this::run);
+
+        // then
+        assertEquals(0, begun.availablePermits());
+        goOn.release();
+        assertTrue(ended.tryAcquire(1, TimeUnit.MINUTES));
+    }
+
+    private void assertRefused(String reason, String... words) {
+        String given = assertThrows(RefusedException.class, () -> run(words)).reason();
+        assertTrue(given.contains(reason), given);
+    }
+
+    private Request.Output run(String... words) throws RefusedException {
+        return host().handle(new Request.Run(List.of(words), "/root", 99, true, ""));
+    }
+
+    private CommandHost host() {
+        if (host == null) {
+            CommandHost.Program program =
+                    (out, err, words) -> new CommandLine(new Example()).setOut(out).setErr(err);
+            host = new CommandHost(program, node, timeLimit);
+        }
+        return host;
+    }
+}

@@ -1,0 +1,99 @@
+package org.jpmxcfs.fuse.cli.options;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.util.UserException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LiveMountTest {
+    private final LiveMount.All mounts = new LiveMount.All();
+
+    @Test
+    void shouldMeanNothingWhereNothingIsMounted() throws Exception {
+        assertEquals(Optional.empty(), LiveMount.only(mounts));
+    }
+
+    @Test
+    void shouldMeanTheOnlyDaemonAlsoBesideItsOwnPast() throws Exception {
+        // given
+        mount("/mnt/then", "/srv/a", null);
+        mount("/mnt/pve", "/srv/a", false);
+
+        // when, then
+        assertEquals(
+                Optional.of(Path.of("/mnt/pve")), LiveMount.only(mounts).map(LiveMount::point));
+    }
+
+    @Test
+    void shouldAskWhichOfSeveralIsMeant() {
+        // given
+        mount("/mnt/a", "/srv/a", true);
+        mount("/mnt/b", "/srv/b", true);
+
+        // when
+        UserException asked = assertThrows(UserException.class, () -> LiveMount.only(mounts));
+
+        // then
+        assertTrue(asked.getMessage().contains("/srv/a, /srv/b: choose one with --data-dir"));
+    }
+
+    /** It may be the one that is meant. */
+    @Test
+    void shouldNotTakeTheOnlyDaemonThatAnswersForTheOnlyOne() {
+        // given
+        mount("/mnt/a", "/srv/a", true);
+        mounts.silent().add(Path.of("/mnt/b"));
+
+        // when
+        UserException asked = assertThrows(UserException.class, () -> LiveMount.only(mounts));
+
+        // then
+        assertTrue(asked.getMessage().startsWith("/mnt/b: its daemon does not answer"));
+    }
+
+    @Test
+    void shouldHaveTheMountOfTheSystemAsTheMainOneOtherwiseTheOnly() {
+        assertEquals(Optional.empty(), mounts.main());
+
+        mount("/mnt/then", "/srv/a", null);
+        mount("/mnt/a", "/srv/a", true);
+        assertEquals(Optional.of(Path.of("/mnt/a")), mounts.main().map(LiveMount::point));
+
+        mount("/mnt/b", "/srv/b", true);
+        assertEquals(Optional.empty(), mounts.main());
+
+        mount("/etc/pve", "/srv/c", true);
+        assertEquals(Optional.of(Path.of("/etc/pve")), mounts.main().map(LiveMount::point));
+    }
+
+    @Test
+    void shouldNotAdviseMountingOverPmxcfs(@TempDir Path point) throws Exception {
+        // given
+        Files.writeString(point.resolve(".version"), "{}");
+
+        // when
+        String advice = assertThrows(UserException.class, () -> LiveMount.at(point)).getMessage();
+
+        // then
+        assertTrue(advice.startsWith(point + ": the observer is not running; start it"), advice);
+    }
+
+    private void mount(String point, String dataDir, Boolean isQuorate) {
+        NodeStatus.Daemon daemon =
+                new NodeStatus.Daemon("n", null, point, dataDir, 1, null, null, null);
+        mounts.live()
+                .add(
+                        new LiveMount(
+                                Path.of(point),
+                                new NodeStatus(
+                                        daemon, null, isQuorate, null, null, null, null, null, null,
+                                        null, null, null, null, null, null, null, null)));
+    }
+}

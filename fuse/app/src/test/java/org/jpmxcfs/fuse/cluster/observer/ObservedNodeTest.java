@@ -1,0 +1,461 @@
+package org.jpmxcfs.fuse.cluster.observer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.LiveDatabase;
+import org.jpmxcfs.materializer.sqlite.PeerDatabase;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.TreeDifference;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An observer beside a program that writes the database as pmxcfs does. */
+class ObservedNodeTest {
+    private static final int CHANGES = 5_000;
+    private static final int BEHIND_MAX = 50;
+    private static final int WRITER = 3;
+
+    @TempDir private Path directory;
+    private Path database;
+    private Path mount;
+    private PeerDatabase peer;
+    private StoredNode node;
+    private ObservedNode observer;
+
+    @BeforeEach
+    void start() throws Exception {
+        database = directory.resolve("config.db");
+        mount = Files.createDirectory(directory.resolve("mount"));
+        peer = new PeerDatabase(database, WRITER);
+        node = StoredNode.open(directory.resolve("observed"));
+        begin();
+    }
+
+    private void begin() throws IOException {
+        observer =
+                new ObservedNode(
+                        "node1",
+                        node.data(),
+                        node.journal,
+                        node.materializer,
+                        database,
+                        mount,
+                        new ReportStore.OfDaemon(new StatusEntries("node1", () -> 0)));
+        observer.begin(null);
+        awaitEquality();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        observer.close();
+        node.close();
+        peer.close();
+    }
+
+    @Test
+    void shouldRecordEveryChangeAsOneEntry() throws Exception {
+        long seed = TestSeed.get();
+        Random random = new Random(seed);
+        long before = node.lastIndex();
+        for (int i = 0; i < CHANGES; i++) {
+            peer.change(random);
+            if (i % BEHIND_MAX == 0) { // the log of the database holds a few hundred
+                Until.holds("followed", () -> node.materializer.tree().version() == peer.version());
+            }
+        }
+        awaitEquality();
+        assertEquals(before + CHANGES, node.lastIndex(), "seed " + seed);
+    }
+
+    @Test
+    void shouldTakeOverWhatHasChangedWhileItWasOff() throws Exception {
+        // given
+        long file = peer.create(0, "storage.cfg");
+        awaitEquality();
+        observer.close();
+        peer.write(file, 0, "storage.cfg", bytes("dir: local"));
+        peer.delete(peer.create(0, "other"));
+
+        // when
+        begin();
+        peer.write(file, 0, "storage.cfg", bytes("dir: other"));
+
+        // then
+        awaitEquality();
+    }
+
+    @Test
+    void shouldFollowTheNextDatabaseWhenItIsReplaced() throws Exception {
+        // given
+        peer.create(0, "before");
+        awaitEquality();
+
+        // when
+        peer.close();
+        for (String ending : List.of("", "-wal", "-shm")) {
+            Files.deleteIfExists(Path.of(database + ending));
+        }
+        peer = new PeerDatabase(database, WRITER);
+        peer.create(0, "after");
+
+        // then
+        awaitEquality();
+        assertTrue(node.materializer.tree().find("after") != null);
+    }
+
+    @Test
+    void shouldTakeOverAMergeOfNodesThatLowersTheVersion() throws Exception {
+        // given
+        List<Long> files = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            files.add(peer.create(0, "file" + i));
+        }
+        awaitEquality();
+
+        // when
+        peer.jump(peer.version() - 1, files.get(9));
+
+        // then
+        awaitEquality();
+        peer.create(0, "later");
+        awaitEquality();
+    }
+
+    /** What came before the copy of the database was made is known by more than its version. */
+    @Test
+    void shouldMissNothingWhereAMergeReturnsToTheVersionOfACopy() throws Exception {
+        // given a merge while a copy is taken over
+        observer.close();
+        peer.setTime(1_000);
+        long removed = peer.create(0, "removed");
+        peer.create(0, "kept");
+        AtomicBoolean isMerged = new AtomicBoolean();
+        InstantSource clock =
+                () -> {
+                    if (!isMerged.getAndSet(true)) {
+                        merge(removed);
+                    }
+                    return Instant.now();
+                };
+        ClaimLedger ledger = new ClaimLedger("node1", node.materializer, System::nanoTime);
+        ChangeAuthors nobody =
+                new ChangeAuthors(
+                        directory,
+                        node.materializer::tree,
+                        ledger.nodes(),
+                        new PeerLog(directory),
+                        new RequestUsers(
+                                directory.resolve("access.log"),
+                                "node1",
+                                node.materializer::tree,
+                                clock,
+                                (line, by) -> {}));
+
+        // when
+        try (nobody;
+                ObservedTree tree =
+                        new ObservedTree(
+                                database,
+                                directory.resolve("copy"),
+                                node.journal,
+                                node.materializer,
+                                nobody,
+                                ledger,
+                                new AuthorExchange(ledger, late -> {}),
+                                clock,
+                                "test")) {
+            tree.follow();
+        }
+
+        // then
+        assertTrue(isMerged.get());
+        assertTrue(isEqual());
+    }
+
+    private void merge(long removed) {
+        try {
+            peer.setTime(2_000);
+            peer.jump(peer.version(), removed);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void shouldGoOnWhenAnotherProgramDeletesTheLog() throws Exception {
+        // given
+        long file = peer.create(0, "storage.cfg");
+        awaitEquality();
+        long before = node.lastIndex();
+
+        // when
+        peer.loseLog();
+        peer.write(file, 0, "storage.cfg", bytes("dir: local"));
+        awaitEquality();
+        peer.write(file, 0, "storage.cfg", bytes("dir: other"));
+        awaitEquality();
+
+        // then
+        assertEquals(before + 2, node.lastIndex());
+        assertEquals("dir: other", content("storage.cfg"));
+
+        // when it starts while the log has no name
+        observer.close();
+        peer.write(file, 0, "storage.cfg", bytes("dir: third"));
+        begin();
+        peer.create(0, "later");
+        awaitEquality();
+
+        // then
+        assertEquals("dir: third", content("storage.cfg"));
+    }
+
+    @Test
+    void shouldNoticeAnEditOfTheDatabaseWhilePmxcfsIsStopped() throws Exception {
+        // given
+        peer.write(peer.create(0, "storage.cfg"), 0, "storage.cfg", bytes("dir: local"));
+        awaitEquality();
+
+        // when
+        peer.close();
+        PeerDatabase.edit(
+                database,
+                "PRAGMA journal_mode=DELETE",
+                "UPDATE tree SET data = CAST('dir: other' AS BLOB) WHERE name = 'storage.cfg'");
+        peer = new PeerDatabase(database, WRITER);
+
+        // then
+        Until.holds("the edit", () -> content("storage.cfg").equals("dir: other"));
+    }
+
+    @Test
+    void shouldKeepEachChangeThatComesWithAComparison() throws Exception {
+        // given
+        long before = node.lastIndex();
+
+        // when each start of pmxcfs causes a comparison
+        for (int i = 0; i < 10; i++) {
+            peer.close();
+            peer = new PeerDatabase(database, WRITER);
+            peer.create(0, "file" + i);
+            awaitEquality();
+        }
+
+        // then
+        assertEquals(before + 10, node.lastIndex());
+    }
+
+    @Test
+    void shouldSayWhyPmxcfsTakesNoChangesAndThatItMovesOnUnnoticed() throws Exception {
+        assertTrue(observer.trouble().orElseThrow().contains("systemctl start pve-cluster"));
+
+        // when the mount has a file that the database lacks
+        Files.createSymbolicLink(mount.resolve("local"), Path.of("nodes/node1"));
+        Files.writeString(mount.resolve(".version"), "{}");
+        Files.createFile(mount.resolve("storage.cfg"));
+
+        // then
+        Until.holds(
+                "in trouble",
+                () -> observer.trouble().orElse("").contains("pmxcfs has changed storage.cfg"));
+
+        // when
+        peer.create(0, "storage.cfg");
+        awaitEquality();
+
+        // then
+        assertEquals(Optional.empty(), observer.trouble());
+    }
+
+    @Test
+    void shouldCatchUpWhenOnlyTheMountShowsThatPmxcfsHasMovedOn() throws Exception {
+        // given
+        observer.close();
+        peer.close();
+        Path other = Files.copy(database, directory.resolve("other.db"));
+        try (PeerDatabase ahead = new PeerDatabase(other, WRITER)) {
+            ahead.create(0, "storage.cfg");
+        }
+        begin();
+
+        // when the database changes without a trace in any log
+        Files.write(database, Files.readAllBytes(other), StandardOpenOption.WRITE);
+        Files.writeString(mount.resolve(".version"), "{}");
+        Files.createFile(mount.resolve("storage.cfg"));
+
+        // then
+        Until.holds("caught up", () -> node.materializer.tree().find("storage.cfg") != null);
+        assertTrue(history("--steps").contains("changed unnoticed"));
+    }
+
+    @Test
+    void shouldShowWhatWasMissedUnlessItIsOnlyTheStateOfServices() throws Exception {
+        // given
+        long users = peer.create(0, "user.cfg");
+        long ha = peer.makeDirectory(0, "ha");
+        long state = peer.create(ha, "manager_status");
+        awaitEquality();
+
+        // when
+        observer.close();
+        peer.write(state, ha, "manager_status", bytes("{}"));
+        begin();
+        observer.close();
+        peer.write(users, 0, "user.cfg", bytes("user:bob@pve:\n"));
+        peer.write(state, ha, "manager_status", bytes("{ }"));
+        begin();
+
+        // then
+        List<String> gaps =
+                history().lines().filter(line -> line.matches(".* [12] put.*")).toList();
+        assertEquals(1, gaps.size(), gaps::toString);
+        assertTrue(gaps.get(0).matches(".* - +tree +replaced, .*"), gaps::toString);
+        assertTrue(history().matches("(?s).* user bob@pve +created\n"), history());
+        assertTrue(history("user.cfg", "-p", "-n", "1").contains("+user:bob@pve:"));
+        assertTrue(history("-p").contains("+user:bob@pve:"));
+        assertFalse(history("-p").contains("manager_status"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // A line of node3 by process 5, its age, what then happens to VM 100, and who is named.
+        "update VM 100: -description \\\\nas\\docs, 0, saved by 5, alice@pve",
+        "update VM 100: -cores 4, 5, saved by 5, node3",
+        "update VM 100: -cores 4, 0, saved by 6, node3",
+        "update VM 101: -cores 4, 0, saved by 5, node3",
+        "update VM 100: -cores 4, 0, written, node3",
+        "vncproxy, 0, written, node3",
+        "vncproxy, 0, deleted, node3",
+        "qmstop, 0, deleted, node3",
+        "qmstop, 0, saved by 6, node3",
+        "qmsnapshot, 600, saved by 7, alice@pve",
+        "qmdestroy, 3, deleted, alice@pve",
+        "qmdestroy ended, 3, deleted, node3",
+        "qmigrate, 60, moved, alice@pve",
+        "qmstart, 0, moved, node3",
+        "qmstart, 0, recovered, pve-ha-crm"
+    })
+    void shouldNameAUserOfTheClusterLogOnlyIfThatIsCertain(
+            String logged, long ageSeconds, String change, String expected) throws Exception {
+        // given
+        observer.close();
+        String conf = "nodelist {\n  node {\n    name: node3\n    nodeid: 3\n  }\n}\n";
+        peer.write(peer.create(0, "corosync.conf"), 0, "corosync.conf", bytes(conf));
+        long nodes = peer.makeDirectory(0, "nodes");
+        long guests = peer.makeDirectory(peer.makeDirectory(nodes, "node2"), "qemu-server");
+        long others = peer.makeDirectory(peer.makeDirectory(nodes, "node4"), "qemu-server");
+        long guest = peer.create(guests, "100.conf");
+        begin();
+        long now = System.currentTimeMillis() / 1000 + 10; // a change of its own
+        peer.setTime(now);
+        String task =
+                " task UPID:node3:00000007:00000001:00000001:%s:100:alice@pve:"
+                        .formatted(logged.split(" ")[0]);
+        String line =
+                "{\"uid\": 1, \"time\": %d, \"pri\": 6, \"tag\": \"pvedaemon\", \"pid\": 5, \"node\": \"node3\", \"user\": \"alice@pve\", \"msg\": \"%s\"},\n";
+        Files.writeString(
+                mount.resolve(".clusterlog"),
+                (logged.endsWith("ended") ? line.formatted(now - 1, "end" + task + " OK") : "")
+                        + line.formatted(
+                                now - ageSeconds,
+                                logged.startsWith("update") ? logged : "starting" + task));
+
+        // when
+        byte[] content = bytes("cores: 4\n");
+        if (change.equals("recovered")) {
+            String state =
+                    "{'master_node':'node3','service_status':{'vm:100':{'node':'node2','state':'recovery'}}}";
+            long ha = peer.makeDirectory(0, "ha");
+            peer.write(
+                    peer.create(ha, "manager_status"),
+                    ha,
+                    "manager_status",
+                    bytes(state.replace('\'', '"')));
+        }
+        switch (change) {
+            case "written" -> peer.write(guest, guests, "100.conf", content);
+            case "deleted" -> peer.delete(guest);
+            case "moved", "recovered" -> peer.rename(guest, others, "100.conf", null, 0);
+            default -> {
+                String name = "100.conf.tmp." + change.substring("saved by ".length());
+                long temporary = peer.create(guests, name);
+                peer.write(temporary, guests, name, content);
+                peer.rename(temporary, guests, "100.conf", content, guest);
+            }
+        }
+        awaitEquality();
+
+        // then
+        JsonNode last =
+                JsonMapper.builder().build().readTree(history("nodes", "--json", "-n", "1"));
+        JsonNode by = last.path("by");
+        assertEquals(
+                expected,
+                by.path("apiUser").asText(by.path("program").asText("node3")),
+                last::toString);
+    }
+
+    private String history(String... arguments) {
+        List<String> all =
+                new ArrayList<>(List.of("history", "--data-dir", node.data().toString()));
+        all.addAll(List.of(arguments));
+        return CommandRun.of(all.toArray(String[]::new)).out();
+    }
+
+    private String content(String path) {
+        Tree tree = node.materializer.tree();
+        return new String(tree.content(tree.find(path).inode()).toBytes(), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void awaitEquality() {
+        Until.holds("the rows of version " + peer.version(), this::isEqual);
+    }
+
+    /** Whether the tree has the same rows as the database. */
+    private boolean isEqual() throws IOException {
+        if (node.materializer.tree().version() != peer.version()) {
+            return false;
+        }
+        Path copy = directory.resolve("copy.db");
+        LiveDatabase.copy(database, copy);
+        try (DatabaseReader rows = DatabaseReader.openEdited(copy)) {
+            Tree wanted = rows.loadEdited(new ArrayList<>());
+            return TreeDifference.of(node.materializer.tree(), wanted).isEmpty();
+        }
+    }
+}

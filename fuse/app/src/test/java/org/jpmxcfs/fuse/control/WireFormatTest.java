@@ -1,0 +1,31 @@
+package org.jpmxcfs.fuse.control;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import org.jpmxcfs.fuse.tab.TabRequests;
+import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WireFormatTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'request':'run','words':[null],'directory':'/','build':''}",
+                "{'request':'connect','addresses':{'node2':null}}",
+                "{'request':'tab-findings','user':{'privileges':{'/':null}}}"
+            })
+    void shouldRefuseANullInAListOrMap(String request) {
+        byte[] line = Names.toBytes(request.replace('\'', '"'));
+
+        Handlers handlers = new Handlers();
+        handlers.answer(Request.Run.class, run -> fail());
+        handlers.answer(Request.Connect.class, connect -> fail());
+        handlers.answer(TabRequests.ListFindings.class, list -> fail());
+
+        String reply = Names.ofBytes(handlers.reply(line));
+
+        assertTrue(reply.contains("the request is malformed"), reply);
+    }
+}

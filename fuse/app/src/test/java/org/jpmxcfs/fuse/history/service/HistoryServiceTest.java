@@ -1,0 +1,155 @@
+package org.jpmxcfs.fuse.history.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A running node whose view becomes unusable. */
+class HistoryServiceTest {
+    private static final String DB = ClusterStory.vm("node1", 103);
+    private static final List<String> LINES =
+            List.of("vm 103: created on node1", "vm 103: memory 512 -> 1024");
+
+    @TempDir private Path directory;
+    private ClusterStory story;
+    private HistoryService.Resident resident;
+    private final Set<String> troubles = ConcurrentHashMap.newKeySet(); // seen by the view's thread
+
+    @BeforeEach
+    void buildView() throws IOException {
+        story = new ClusterStory(directory);
+        story.save(DB, "memory: 512\n").later(ClusterStory.VIM).edit(DB, "512", "1024");
+        story.view().close(); // leaves all pages in the main file
+        resident = HistoryService.resident(story.data, this::appliedIndex, index -> false);
+        resident.start();
+        assertEquals(LINES, lines(resident));
+    }
+
+    private long appliedIndex() {
+        troubles.add(resident.viewTrouble());
+        return story.lastIndex();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        resident.close();
+        story.close();
+    }
+
+    @ParameterizedTest(name = "a command asks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldRebuildAnEmptyFileWithoutAnotherChange(boolean isCommand) throws IOException {
+        Files.write(story.data.view(), new byte[0]);
+
+        assertEquals(LINES, lines(isCommand ? command() : resident));
+        assertRebuilt();
+    }
+
+    @ParameterizedTest(name = "a command asks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldRebuildAPageThatOnlyReadersTouch(boolean isCommand) throws Exception {
+        damageTable("edits");
+
+        assertEquals(LINES, lines(isCommand ? command() : resident));
+        assertRebuilt();
+    }
+
+    @Test
+    void shouldRebuildTheViewOfAStoppedNode() throws Exception {
+        resident.close();
+        damageTable("edits");
+
+        assertEquals(LINES, lines(HistoryService.ofCommand(story.data, Optional::empty)));
+    }
+
+    @Test
+    void shouldAnswerSqlAtTheSecondTry() throws IOException {
+        resident.close();
+        damageTable("edits");
+        String[] words = {
+            "query",
+            "SELECT max(new) FROM changes WHERE setting = 'memory'",
+            "--data-dir=" + directory
+        };
+
+        CommandRun.assertRefused(
+                "is damaged, and is rebuilt from the journal", CommandRun.of(words));
+
+        assertTrue(CommandRun.of(words).out().contains("512"));
+    }
+
+    @Test
+    void shouldRefuseAQueryAfterItsTimeLimit() {
+        assertThrows(
+                HistoryUnavailableException.class,
+                () ->
+                        resident.read(
+                                Duration.ZERO,
+                                history ->
+                                        history.fileAt(
+                                                Subject.OfPath.EVERYTHING, story.lastIndex())));
+    }
+
+    private void assertRebuilt() throws IOException {
+        assertTrue(
+                troubles.stream().anyMatch(text -> text.contains("is being rebuilt")),
+                troubles::toString);
+        assertEquals(LINES, lines(resident));
+        assertEquals("", resident.viewTrouble());
+    }
+
+    private HistoryService command() {
+        return HistoryService.ofCommand(story.data, () -> Optional.of(resident::updateView));
+    }
+
+    private void damageTable(String name) throws IOException {
+        long offset;
+        try (DerivedDatabase view = DerivedDatabase.toRead(story.data.view())) {
+            offset =
+                    (view.number("SELECT rootpage FROM sqlite_schema WHERE name = ?", name) - 1)
+                            * view.number("PRAGMA page_size");
+        }
+        try (FileChannel file = FileChannel.open(story.data.view(), StandardOpenOption.WRITE)) {
+            file.write(
+                    ByteBuffer.wrap("damage".repeat(100).getBytes(StandardCharsets.US_ASCII)),
+                    offset);
+        }
+    }
+
+    private static List<String> lines(HistoryService service) throws IOException {
+        ChangeQuery query = ChangeQuery.of(new Subject.OfPath(DB), ChangeFilter.ALL);
+        return service
+                .read(ProgressListener.NONE, history -> history.newestChanges(query, 10))
+                .stream()
+                .flatMap(change -> ChangeWords.of(change).stream())
+                .map(ChangeWords.Line::toString)
+                .toList();
+    }
+}

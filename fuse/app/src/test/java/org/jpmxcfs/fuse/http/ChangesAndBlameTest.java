@@ -1,0 +1,150 @@
+package org.jpmxcfs.fuse.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jpmxcfs.log.model.Author;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The routes that speak of objects and settings. */
+class ChangesAndBlameTest {
+    private static final String GUEST = "nodes/node1/qemu-server/103.conf";
+
+    @TempDir Path dir;
+    @AutoClose private ServedNode node;
+    private ServedNode.Client client;
+    private int processId = 100;
+
+    @BeforeEach
+    void start() throws Exception {
+        node = new ServedNode(dir);
+        node.files().makeDirectoriesAbove(GUEST);
+        write(GUEST, "name: db\ncores: 2\nmemory: 4096\ncipassword: hunter2\n");
+        write(GUEST, "name: db\ncores: 2\nmemory: 512\ncipassword: hunter2\n");
+        write("storage.cfg", "dir: nas\n\tpath /nas\n");
+        write(GUEST, "name: db\ncores: 4\nmemory: 512\ncipassword: hunter3\n");
+        client = node.login();
+    }
+
+    @Test
+    void shouldFilterByGuestAndSettingAndPage() throws Exception {
+        JsonNode first = client.json("/changes?guest=db&setting=memory&limit=1");
+        JsonNode second =
+                client.json("/changes?guest=103&setting=memory&before=" + first.get("next"));
+
+        assertEquals(List.of("memory 4096 -> 512"), first.findValuesAsText("what"));
+        assertEquals(List.of("vm 103 db"), first.findValuesAsText("object"));
+        assertEquals("alice@pve", first.at("/changes/0/author").asText());
+        assertEquals(List.of("created: memory set to 4096"), second.findValuesAsText("what"));
+        assertTrue(second.get("next").isNull());
+    }
+
+    @Test
+    void shouldGiveLongListsWholeOnShorterPages() throws Exception {
+        String rules =
+                IntStream.range(0, 3_000)
+                        .mapToObj(
+                                i ->
+                                        "IN DROP -p tcp -dport %d # %s\n"
+                                                .formatted(i, "x".repeat(280)))
+                        .collect(Collectors.joining());
+        node.files().makeDirectoriesAbove("firewall/cluster.fw");
+        for (int port = 1; port <= 7; port++) {
+            write(
+                    "firewall/cluster.fw",
+                    "[RULES]\n" + rules + "IN ACCEPT -p tcp -dport " + port + "\n");
+        }
+
+        JsonNode first = client.json("/changes?path=firewall/cluster.fw");
+        JsonNode second =
+                client.json("/changes?path=firewall/cluster.fw&before=" + first.get("next"));
+
+        assertEquals(5, first.get("changes").size());
+        assertEquals(2, second.get("changes").size());
+        assertTrue(second.get("next").isNull());
+        JsonNode setting = first.at("/changes/0/files/0/objects/0/settings/0");
+        assertEquals(3_001, setting.get("before").asText().lines().count());
+        assertEquals(3_001, setting.get("after").asText().lines().count());
+    }
+
+    @Test
+    void shouldBlameNowAndAtAMoment() throws Exception {
+        long number = client.json("/changes?setting=memory").at("/changes/0/index").asLong();
+
+        JsonNode now = setting(client.json("/blame?guest=db"), "memory");
+        JsonNode then = setting(client.json("/blame?path=" + GUEST + "&at=" + number), "cores");
+
+        assertEquals("512", now.get("value").asText());
+        assertEquals(number, now.at("/change/index").asLong());
+        assertEquals("2", then.get("value").asText());
+    }
+
+    @Test
+    void shouldShowAReadOnlyTokenNoSecretAndNothingPrivate() throws Exception {
+        // given
+        ServedNode.Client reader = node.token("reader", true);
+        write("priv/hidden.pw", "x\n");
+        write("priv/hidden.old", "y\n");
+        node.move("priv/hidden.old", "public.txt");
+
+        // when
+        List<String> answers = new ArrayList<>();
+        for (String question :
+                List.of(
+                        "/changes",
+                        "/changes?path=public.txt",
+                        "/changes?setting=*",
+                        "/blame?guest=db")) {
+            answers.add(reader.json(question).toString());
+        }
+
+        // then
+        String all = String.join("\n", answers);
+        assertTrue(all.contains("cipassword"), all);
+        assertFalse(all.contains("hunter") || all.contains("priv") || all.contains("hidden"), all);
+        assertTrue(reader.json("/changes?search=hunter").get("changes").isEmpty());
+        assertEquals(403, reader.get("/api/v1/changes?path=priv").statusCode());
+        assertEquals(403, reader.get("/api/v1/blame?path=priv/hidden.pw").statusCode());
+        assertTrue(client.json("/changes").toString().contains("priv/hidden.pw"));
+    }
+
+    @Test
+    void shouldRefuseWhatNamesNoSubject() throws Exception {
+        assertEquals(404, client.get("/api/v1/changes?guest=nobody").statusCode());
+        assertEquals(400, client.get("/api/v1/changes?guest=db&path=nodes").statusCode());
+        assertEquals(400, client.get("/api/v1/blame").statusCode());
+    }
+
+    private static JsonNode setting(JsonNode blame, String label) {
+        return blame.findParents("label").stream()
+                .filter(setting -> setting.get("label").asText().equals(label))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Writes a file as a request of its own. */
+    private void write(String path, String text) throws IOException {
+        processId++;
+        Author by =
+                new Author(
+                        0,
+                        Author.NO_LOGIN,
+                        processId,
+                        "pvedaemon worke",
+                        "alice@pve",
+                        "request " + processId);
+        node.filesBy(by).replace(path, text.getBytes(StandardCharsets.UTF_8));
+    }
+}

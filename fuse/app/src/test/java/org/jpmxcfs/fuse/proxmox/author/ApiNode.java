@@ -1,0 +1,138 @@
+package org.jpmxcfs.fuse.proxmox.author;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+
+/** A node with an access log, whose clock and changes a test decides. */
+final class ApiNode implements AutoCloseable {
+    static final long LOOK_MILLIS = 100;
+
+    final int id;
+    final Path accessLog;
+    final ClaimLedger ledger;
+    boolean isObserver; // which learns of a change when the worker has gone on
+    long noticeLagMillis; // of an observer: how long ago each change was made
+    private final StoredNode node;
+    private final RequestUsers users;
+    private long nowMillis;
+
+    ApiNode(Path directory, long startMillis) throws IOException {
+        this(1, directory, startMillis);
+    }
+
+    ApiNode(int id, Path directory, long startMillis) throws IOException {
+        this.id = id;
+        nowMillis = startMillis;
+        accessLog = directory.resolve("access.log");
+        node = StoredNode.open(directory.resolve("data"));
+        ledger =
+                new ClaimLedger(
+                        "node" + id,
+                        node.materializer,
+                        () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
+        users =
+                new RequestUsers(
+                        accessLog,
+                        "node" + id,
+                        node.materializer::tree,
+                        () -> Instant.ofEpochMilli(nowMillis),
+                        (line, by) -> append(id, by, line));
+    }
+
+    long nowMillis() {
+        return nowMillis;
+    }
+
+    long lastIndex() {
+        return node.lastIndex();
+    }
+
+    boolean has(Location file) {
+        return node.materializer.tree().find(file) != null;
+    }
+
+    /** Lets time pass, in which the daemon looks for users. */
+    void pass(long millis) throws IOException {
+        for (long left = millis; left > 0; left -= LOOK_MILLIS) {
+            nowMillis += Math.min(left, LOOK_MILLIS);
+            users.look();
+        }
+    }
+
+    /** Lets time pass, in which no thread of the daemon runs. */
+    void stall(long millis) {
+        nowMillis += millis;
+    }
+
+    void log(String line) throws IOException {
+        Files.writeString(
+                accessLog, line + '\n', StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    /** Saves a file as Proxmox does. */
+    void save(int origin, Author by, String path, String text) {
+        Location temporary = Location.of(path + ".tmp." + node.materializer.tree().version());
+        change(origin, by, new Mutation.Create(temporary));
+        change(origin, by, new Mutation.Write(temporary, 0, text.getBytes(StandardCharsets.UTF_8)));
+        change(origin, by, new Mutation.Rename(temporary, Location.of(path)));
+    }
+
+    void change(int origin, Author by, Mutation mutation) {
+        long before = node.lastIndex();
+        append(origin, by, mutation);
+        if (origin == id && by.isApiWorker()) {
+            // A mount names a rename by its target.
+            Location at = mutation instanceof Mutation.Rename rename ? rename.to() : mutation.at();
+            users.changed(
+                    by,
+                    mutation,
+                    at.path(),
+                    before,
+                    isObserver
+                            ? users.backdated(
+                                    users.markAfterwards(), (nowMillis - noticeLagMillis) / 1000)
+                            : users.mark());
+        }
+    }
+
+    void append(int origin, Author by, Mutation mutation) {
+        Entry entry = new Entry(node.lastIndex() + 1, 0, origin, 0, nowMillis, by, mutation);
+        try {
+            node.journal.append(entry);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        assertTrue(ledger.apply(entry).isDone(), mutation::toString);
+    }
+
+    List<String> history(String... arguments) {
+        List<String> all =
+                new ArrayList<>(List.of("history", "--data-dir", node.data().toString()));
+        all.addAll(List.of(arguments));
+        return CommandRun.of(all.toArray(String[]::new)).out().lines().toList();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (node) {
+            users.close();
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package org.jpmxcfs.fuse.proxmox.author;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.cluster.ordering.authors.DirectExchange;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.MalformedException;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.history.LateAuthor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Replays what was recorded with the daemons of Proxmox VE 9. The day was on three nodes of pmxcfs
+ * with an observer on each: two users, a token and root, logged in on different nodes, some at the
+ * same time. Only the node of a change knows its process, and the nodes exchange their authors. The
+ * events begin with a new Raft cluster, and have an action for most kinds of event.
+ *
+ * <p>The first line of a recording is the tree before. Each other line is a change with the author
+ * that its node knew then, or a line of a node's access log, or the user that the daemon found for
+ * a range of lines. Locks, states of services, keys and most requests that only read are left out.
+ */
+class ProxmoxDayTest {
+
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final List<ApiNode> nodes = new ArrayList<>();
+    private final Map<Integer, ClaimLedger> ledgers = new HashMap<>();
+
+    @AfterEach
+    void closeNodes() throws IOException {
+        for (ApiNode node : nodes) {
+            node.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"proxmox-day, 3", "proxmox-events, 1"})
+    void shouldTellEachActionInItsWordsWithItsUser(
+            String name, int nodeCount, @TempDir Path directory)
+            throws IOException, MalformedException {
+        // given
+        Path day = Path.of("src/test/resources", name);
+        List<String> recording = Files.readAllLines(day.resolve("recording.jsonl"));
+        JsonNode before = JSON.readTree(recording.get(0));
+        long startMillis = before.path("ms").asLong();
+        for (int id = 1; id <= nodeCount; id++) {
+            start(id, Files.createDirectory(directory.resolve("node" + id)), before);
+        }
+        ApiNode firstNode = nodes.get(0);
+        long first = firstNode.lastIndex();
+
+        // when
+        List<Long> indexes = new ArrayList<>(List.of(first)); // after each line
+        for (String line : recording.subList(1, recording.size())) {
+            JsonNode event = JSON.readTree(line);
+            pass(startMillis + event.path("ms").asLong() - firstNode.nowMillis());
+            for (ApiNode node : nodes) {
+                replay(event, node, indexes);
+            }
+            indexes.add(firstNode.lastIndex());
+        }
+        pass(20_000);
+
+        // then
+        List<String> rows = rows(firstNode, first);
+        assertEquals(
+                Files.readString(day.resolve("history.txt")),
+                rows.stream()
+                        .map(row -> row.replaceFirst("^[a-z]{8} \\| [0-9: -]+\\| ", "") + '\n')
+                        .collect(Collectors.joining()));
+        for (ApiNode other : nodes.subList(1, nodeCount)) {
+            assertEquals(rows, rows(other, first), "node" + other.id);
+        }
+    }
+
+    private void start(int id, Path directory, JsonNode tree) throws IOException {
+        ApiNode node = new ApiNode(id, directory, tree.path("ms").asLong() - 60_000);
+        nodes.add(node);
+        ledgers.put(id, node.ledger);
+        for (JsonNode path : tree.path("directories")) {
+            node.change(1, Author.UNKNOWN, new Mutation.MakeDirectory(at(path)));
+        }
+        for (Map.Entry<String, JsonNode> file : tree.path("files").properties()) {
+            node.save(1, Author.UNKNOWN, file.getKey(), file.getValue().asText());
+        }
+    }
+
+    /** Lets time pass, in which the nodes find users and tell each other. */
+    private void pass(long millis) throws IOException, MalformedException {
+        for (long left = millis; left > 0; left -= ApiNode.LOOK_MILLIS) {
+            for (ApiNode node : nodes) {
+                node.pass(Math.min(left, ApiNode.LOOK_MILLIS));
+                DirectExchange.publish(node.id, ledgers);
+                DirectExchange.collect(
+                        node.ledger,
+                        late ->
+                                node.append(
+                                        late.origin(),
+                                        late.by(),
+                                        late.message("node" + late.origin())));
+            }
+        }
+    }
+
+    /** The rows of a node's history, without their numbers. */
+    private static List<String> rows(ApiNode node, long since) {
+        return node.history("--since=" + since, "-n", "1000").stream()
+                .skip(1)
+                .map(row -> row.replaceFirst("^ *[0-9]+ +", "").replaceAll(" {2,}", " | "))
+                .toList();
+    }
+
+    private void replay(JsonNode event, ApiNode node, List<Long> indexes) throws IOException {
+        int origin = event.path("node").asInt(1);
+        if (event.has("access")) {
+            if (origin == node.id) {
+                node.log(event.path("access").asText());
+            }
+            return;
+        }
+        // The entries of a Raft cluster have their author on every node.
+        Author by =
+                origin == node.id || nodes.size() == 1 ? author(event.path("by")) : Author.UNKNOWN;
+        String text = event.path("text").asText();
+        if (event.has("names")) {
+            long first = indexes.get(event.path("names").get(0).asInt() - 1) + 1;
+            long last = indexes.get(event.path("names").get(1).asInt());
+            node.append(origin, by, LateAuthor.message(first, last, "node1", by));
+        } else if (event.has("save")) {
+            node.save(origin, by, event.path("save").asText(), text);
+        } else if (event.has("write")) {
+            Location file = at(event.path("write"));
+            if (!node.has(file)) {
+                node.change(origin, by, new Mutation.Create(file));
+            }
+            node.change(
+                    origin, by, new Mutation.Write(file, 0, text.getBytes(StandardCharsets.UTF_8)));
+        } else if (event.has("move")) {
+            node.change(
+                    origin, by, new Mutation.Rename(at(event.path("move")), at(event.path("to"))));
+        } else if (event.has("mkdir")) {
+            node.change(origin, by, new Mutation.MakeDirectory(at(event.path("mkdir"))));
+        } else {
+            node.change(origin, by, new Mutation.Delete(at(event.path("delete"))));
+        }
+    }
+
+    private static Location at(JsonNode path) {
+        return Location.of(path.asText());
+    }
+
+    /** The components of an author, in their order. */
+    private static Author author(JsonNode by) {
+        return new Author(
+                by.get(0).asInt(),
+                by.get(1).asInt(),
+                by.get(2).asInt(),
+                by.get(3).asText(),
+                by.get(4).asText(),
+                by.get(5).asText());
+    }
+}

@@ -1,0 +1,249 @@
+package org.jpmxcfs.fuse.proxmox.author;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RequestUsersTest {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss Z").withZone(ZoneOffset.ofHours(2));
+
+    private ApiNode node;
+    private int saveCount;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        node = new ApiNode(directory, 1_790_000_000_000L);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        node.close();
+    }
+
+    /** A number is a save by that worker, a name the end of a request, a dot one second. */
+    @ParameterizedTest
+    @CsvSource({
+        "1 ann, ann",
+        "1 ann 1 bob 2 ann, ann bob ann",
+        "1 1 ann 2 bob, ann ann bob", // one request saves twice
+        "1 2 ann ann, ann ann",
+        "1 . . . ann, ann",
+        "bob . 1 ann, ann", // a request that has changed nothing
+        "1 bob:401 bob:storage bob:GET ann, ann",
+        "1 ann:500, ann",
+        "1 bob:failed ann, ann", // the web interface logs a refusal as 200
+        "bob:failed 1 ann 2 bob, ann bob",
+        "1 ann:failed, ann",
+        "1 2 bob:failed ann, API API",
+        "1 2 ann bob, API API",
+        "1 1 ann bob, API API",
+        "1 2 ann, API API",
+        "1 bob ann, API",
+        "1 bob . ann, API",
+        "bob 1 ann 2 bob, API API",
+        "1 2 ann bob . . . 1 ann, API API ann",
+        "1 -, API",
+        "1, API",
+        "1 . . . . . . . . . . . ann, API"
+    })
+    void shouldNameAUserOnlyIfNoOtherFits(String events, String expected) throws IOException {
+        // when
+        for (String event : events.split(" ", -1)) {
+            if (event.equals(".")) {
+                node.pass(1_000);
+            } else if (Character.isDigit(event.charAt(0))) {
+                save(Integer.parseInt(event));
+            } else {
+                node.log(line(event));
+            }
+        }
+        node.pass(20_000);
+
+        // then
+        assertEquals(expected, users());
+    }
+
+    /** Each request is "USER PATH FILE...", and saves these files. One worker serves all. */
+    @ParameterizedTest
+    @CsvSource({
+        "ann cluster/sdn/zones sdn/zones.cfg; bob cluster/sdn/vnets sdn/vnets.cfg, ann bob",
+        "ann cluster/ha/resources ha/resources.cfg; bob cluster/ha/rules ha/rules.cfg, ann bob",
+        "ann cluster/mapping/pci mapping/pci.cfg; bob cluster/mapping/usb mapping/usb.cfg, ann bob",
+        "ann access/password priv/shadow.cfg; bob access/users user.cfg, ann bob",
+        "ann access/acl user.cfg; bob access/domains domains.cfg, ann bob",
+        "ann cluster/mapping/pci mapping/pci.cfg; bob:failed cluster/mapping/usb, ann",
+        "ann storage priv/storage/a.pw storage.cfg; bob storage storage.cfg, ann bob",
+        "ann access/acl user.cfg; ann access/acl user.cfg, ann ann",
+        "ann nodes/node1/qemu/100/config sdn/mac-cache.json; bob cluster/sdn/zones, API"
+    })
+    void shouldTellRequestsForRelatedFilesApart(String requests, String expected)
+            throws IOException {
+        // given
+        for (String directory : List.of("priv", "priv/storage", "sdn", "ha", "mapping")) {
+            node.change(1, Author.UNKNOWN, new Mutation.MakeDirectory(Location.of(directory)));
+        }
+        long before = node.lastIndex();
+
+        // when
+        for (String request : requests.split("; ", -1)) {
+            List<String> words = List.of(request.split(" ", -1));
+            for (String file : words.subList(2, words.size())) {
+                Author worker = new Author(0, Author.NO_LOGIN, 1, "pvedaemon worke");
+                node.save(1, worker, file, "user:u" + saveCount++ + "@pve:1:0::::::\n");
+            }
+            node.log(line(words.get(0)).replace("/access/acl", words.get(1)));
+            node.pass(200);
+        }
+        node.pass(20_000);
+
+        // then
+        assertEquals(expected, users("--json", "--objects", "--all", "--since=" + before));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, ann bob ann", "300, API API ann"})
+    void shouldNameNoWrongUserIfAnObserverNoticesSavesAfterTheirRequests(
+            long lagMillis, String expected) throws IOException {
+        // given
+        node.isObserver = true;
+        node.save(1, new Author(0, Author.NO_LOGIN, 9, "pvedaemon worke"), "other", "");
+
+        // when
+        for (String user : List.of("ann", "bob", "ann")) {
+            node.log(line(user));
+            node.pass(lagMillis);
+            save(saveCount + 1);
+            node.pass(200);
+        }
+        node.pass(20_000);
+
+        // then
+        assertEquals("API " + expected, users());
+    }
+
+    /** Ann's request saves twice. Her second save is noticed when her request has ended. */
+    @ParameterizedTest
+    @CsvSource({"400, 200", "0, 1200"})
+    void shouldNameNoWrongUserIfAnObserverStallsDuringARequest(long stallMillis, long delayMillis)
+            throws IOException {
+        // given
+        node.isObserver = true;
+        save(1);
+        node.log(line("ann"));
+
+        // when
+        node.stall(stallMillis);
+        node.pass(delayMillis);
+        node.noticeLagMillis = stallMillis + delayMillis;
+        save(1);
+        node.noticeLagMillis = 0;
+        save(1);
+        node.log(line("bob"));
+        node.pass(20_000);
+
+        // then
+        assertEquals(stallMillis > 0 ? "API API API" : "ann ann bob", users());
+    }
+
+    @Test
+    void shouldReadTheOldAndTheNewLogAfterARotation() throws IOException {
+        // given
+        node.log(line("bob:GET"));
+        save(1);
+        Path rotated = Files.move(node.accessLog, node.accessLog.resolveSibling("access.log.1"));
+        Files.createFile(node.accessLog);
+
+        // when
+        Files.writeString(rotated, line("ann") + '\n', StandardOpenOption.APPEND);
+        save(2);
+        node.log(line("bob"));
+        node.pass(2_000);
+
+        // then
+        assertEquals("ann bob", users());
+    }
+
+    @Test
+    void shouldShowATokenWholeAndNeverRootForTheServicesOfProxmox() throws IOException {
+        // when
+        save(1);
+        node.log(line("terraform@pve!production"));
+        node.pass(5_000);
+        save(1);
+        node.pass(5_000);
+        Author task = new Author(0, Author.NO_LOGIN, 9, "pve-ha-lrm", "root@pam", "qmstart 100");
+        node.save(1, task, "user.cfg", "");
+
+        // then
+        String shown = String.join("\n", node.history());
+        assertTrue(shown.matches("(?s).* terraform@pve!production .* API .* HA .*"), shown);
+        assertEquals(List.of(), node.history("--json", "--by=root"));
+        assertEquals(1, node.history("--json", "--by=terraform@pve").size());
+        assertTrue(node.history("--json").get(0).contains("\"PUT /access/acl\""));
+    }
+
+    @Test
+    void shouldNameTheUserOfAllStepsThatCreateAGuest() throws IOException {
+        // given
+        for (String directory : List.of("nodes", "nodes/a", "nodes/a/lxc")) {
+            node.change(1, Author.UNKNOWN, new Mutation.MakeDirectory(Location.of(directory)));
+        }
+        Author worker = new Author(0, Author.NO_LOGIN, 9, "pvedaemon worke");
+
+        // when
+        node.save(1, worker, "nodes/a/lxc/100.conf", "lock: create\n");
+        node.log(line("ann").replace("PUT", "POST").replace("/access/acl", "nodes/a/lxc"));
+        node.pass(20_000);
+
+        // then
+        assertTrue(users().endsWith(" ann"), users());
+    }
+
+    private void save(int worker) {
+        Author by = new Author(0, Author.NO_LOGIN, worker, "pvedaemon worke");
+        node.save(1, by, "user.cfg", "user:u" + saveCount++ + "@pve:1:0::::::\n");
+    }
+
+    private String line(String event) {
+        return "::ffff:10.0.0.9 - %s [%s] \"%s /api2/extjs/%s?password=secret HTTP/1.1\" %s %d"
+                .formatted(
+                        event.replaceAll(":.*", ""),
+                        TIME.format(Instant.ofEpochMilli(node.nowMillis())),
+                        event.endsWith(":GET") ? "GET" : "PUT",
+                        event.endsWith(":storage") ? "storage/nas" : "/access/acl",
+                        event.matches(".*:[0-9]+") ? event.replaceAll(".*:", "") : "200",
+                        event.endsWith(":failed") ? 110 : 25);
+    }
+
+    private String users() throws IOException {
+        return users("--json");
+    }
+
+    private String users(String... options) throws IOException {
+        List<String> users = new ArrayList<>();
+        for (String line : node.history(options)) {
+            users.add(JsonMapper.builder().build().readTree(line).at("/by/user").asText());
+        }
+        return String.join(" ", users);
+    }
+}

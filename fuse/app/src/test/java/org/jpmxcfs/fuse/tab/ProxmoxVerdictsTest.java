@@ -1,0 +1,223 @@
+package org.jpmxcfs.fuse.tab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jpmxcfs.fuse.tab.TabChanges.Row;
+import org.jpmxcfs.log.util.RefusedException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compares the tab with the recorded answers of Proxmox VE 9.2. The recording has the files of a
+ * datacenter, whose secrets contain the word SECRET, then a line for each user or token.
+ */
+class ProxmoxVerdictsTest {
+    private static final Path RECORDING = Path.of("src/test/resources/proxmox-ui/verdicts.jsonl");
+
+    /** Writes all files, and may read every object. */
+    private static final String AUTHOR = "alice@pve";
+
+    /** The users whom Proxmox's cluster log would tell the author. */
+    private static final Set<String> LOG_READERS = Set.of(AUTHOR, "group@pve");
+
+    /** Proxmox shows this user a permission on a guest, which may be that of an earlier guest. */
+    private static final Map<String, Set<String>> STRICTER =
+            Map.of("pool@pve", Set.of("permission /vms/100 guest@pve"));
+
+    record Datacenter(Map<String, String> files) {}
+
+    /**
+     * @param user as the tab's package passed it to the daemon
+     * @param readable the objects that Proxmox's own routes gave that user
+     */
+    record Verdict(TabUser user, Set<String> readable) {
+        Set<String> expected() {
+            Set<String> expected = new TreeSet<>(readable);
+            expected.removeAll(STRICTER.getOrDefault(user.name(), Set.of()));
+            return expected;
+        }
+
+        Set<String> expectedOf(List<Row> rows) {
+            Set<String> expected = expected();
+            expected.retainAll(objectsOf(rows));
+            return expected;
+        }
+
+        boolean knowsAuthor() {
+            return LOG_READERS.contains(user.name());
+        }
+    }
+
+    private final List<Verdict> verdicts = new ArrayList<>();
+    private Map<String, String> files;
+    private TabStory history;
+    private HistoryTab tab;
+    private Verdict author;
+
+    @BeforeEach
+    void replay(@TempDir Path directory) throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        List<String> lines = Files.readAllLines(RECORDING);
+        assertEquals(11, lines.size());
+        history = TabStory.in(directory);
+        files = json.readValue(lines.get(0), Datacenter.class).files();
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            history.save(AUTHOR, file.getKey(), file.getValue());
+        }
+        tab = history.tab();
+        for (String line : lines.subList(1, lines.size())) {
+            verdicts.add(json.readValue(line, Verdict.class));
+        }
+        author = verdicts.get(0);
+        assertEquals(AUTHOR, author.user().name());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        history.close();
+    }
+
+    @Test
+    void shouldShowEachUserTheObjectsThatProxmoxLetsThatUserRead() throws IOException {
+        TabQuery ofNode = new TabQuery(0, "node1", "", "", 0, 0, 0, false, 0);
+        List<Row> onNode = rows(author, ofNode);
+        assertEquals(5, onNode.size());
+
+        for (Verdict verdict : verdicts) {
+            String name = verdict.user().name();
+            assertEquals(verdict.expected(), objectsOf(rows(verdict, filter("", ""))), name);
+            assertEquals(verdict.expectedOf(onNode), objectsOf(rows(verdict, ofNode)), name);
+        }
+    }
+
+    @Test
+    void shouldFindByUserOnlyReadableObjectsAndNoHiddenName() throws IOException {
+        for (Verdict verdict : verdicts) {
+            String name = verdict.user().name();
+            String shown = verdict.knowsAuthor() ? AUTHOR : AllowList.ANOTHER_USER;
+            String other = verdict.knowsAuthor() ? AllowList.ANOTHER_USER : AUTHOR;
+
+            assertEquals(verdict.expected(), objectsOf(rows(verdict, filter(shown, ""))), name);
+            assertEquals(List.of(), rows(verdict, filter(other, "")), name);
+        }
+    }
+
+    @Test
+    void shouldFindBySettingOnlyReadableObjects() throws IOException {
+        // The single letters match settings of most kinds of object.
+        for (String setting : List.of("e", "a", "memory", "lxc", "password", "key", "vnet")) {
+            List<Row> all = rows(author, filter("", setting));
+            assertFalse(all.isEmpty(), setting);
+
+            for (Verdict verdict : verdicts) {
+                assertEquals(
+                        verdict.expectedOf(all),
+                        objectsOf(rows(verdict, filter("", setting))),
+                        verdict.user().name() + " " + setting);
+            }
+        }
+    }
+
+    @Test
+    void shouldFillEachPageWithReadableChangesOnly() throws IOException {
+        for (Verdict verdict : verdicts) {
+            List<Row> all = rows(verdict, filter("", ""));
+            List<Long> numbers = all.stream().map(Row::number).distinct().limit(2).toList();
+
+            List<Row> page = rows(verdict, new TabQuery(0, "", "", "", 0, 0, 0, false, 2));
+
+            assertEquals(2, numbers.size(), verdict.user().name());
+            assertEquals(
+                    all.stream().filter(row -> numbers.contains(row.number())).toList(),
+                    page,
+                    verdict.user().name());
+        }
+    }
+
+    @Test
+    void shouldCountOnlyReadableObjectsOfALargeChange() throws IOException {
+        StringBuilder storages =
+                new StringBuilder(files.get("storage.cfg").replace("/var/tmp/", "/srv/"));
+        for (int i = 0; i < 120; i++) {
+            storages.append("dir: new%d\n\tpath /srv/%d\n\n".formatted(i, i));
+        }
+        long change = history.save(AUTHOR, "storage.cfg", storages.toString());
+        tab = history.tab();
+
+        for (Verdict verdict : verdicts) {
+            // No permission or pool names the storage "share", so its verdict holds for new ones.
+            int count =
+                    (verdict.readable().contains("storage share") ? 120 : 0)
+                            + (verdict.readable().contains("storage nas") ? 1 : 0)
+                            + (verdict.readable().contains("storage vault") ? 1 : 0);
+
+            List<String> shown =
+                    rows(verdict, filter("", "")).stream()
+                            .filter(row -> row.number() == change)
+                            .map(Row::object)
+                            .toList();
+
+            assertEquals(Math.min(count, 101), shown.size(), verdict.user().name());
+            assertEquals(
+                    count > 100 ? List.of("and %d more".formatted(count - 100)) : List.of(),
+                    shown.stream().filter(object -> !object.startsWith("storage ")).toList(),
+                    verdict.user().name());
+        }
+    }
+
+    @Test
+    void shouldGiveTheListAndBlameOfAGuestOnlyToItsReaders() throws IOException {
+        for (String guest : List.of("vm 100", "vm 101", "vm 102", "ct 200", "ct 201")) {
+            long id = Long.parseLong(guest.substring("vm ".length()));
+            for (Verdict verdict : verdicts) {
+                TabUser user = verdict.user();
+                String name = user.name() + " " + guest;
+                if (verdict.readable().contains(guest)) {
+                    String blame = tab.blame(user, id).toString();
+
+                    assertEquals(
+                            Set.of(guest), objectsOf(rows(verdict, TabStory.ofGuest(id))), name);
+                    assertTrue(blame.contains("name=memory") && !blame.contains("SECRET"), name);
+                    assertEquals(verdict.knowsAuthor(), blame.contains(AUTHOR), name);
+                } else {
+                    assertThrows(RefusedException.class, () -> tab.blame(user, id), name);
+                    assertThrows(
+                            RefusedException.class,
+                            () -> tab.changes(user, TabStory.ofGuest(id)),
+                            name);
+                }
+            }
+        }
+    }
+
+    private static TabQuery filter(String user, String setting) {
+        return new TabQuery(0, "", user, setting, 0, 0, 0, false, 0);
+    }
+
+    /** The rows of the first page, which must have no secret. */
+    private List<Row> rows(Verdict verdict, TabQuery query) throws IOException {
+        List<Row> rows = tab.changes(verdict.user(), query).changes();
+        assertFalse(rows.toString().contains("SECRET"), verdict.user().name());
+        return rows;
+    }
+
+    private static Set<String> objectsOf(List<Row> rows) {
+        Set<String> objects = new TreeSet<>();
+        rows.forEach(row -> objects.add(row.object().replaceFirst("^((vm|ct) \\d+) .*", "$1")));
+        return objects;
+    }
+}

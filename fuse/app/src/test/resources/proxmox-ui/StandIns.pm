@@ -1,0 +1,58 @@
+package StandIns;
+
+# As little of Proxmox as the tab's modules call. The cluster has node1, node2 and node3, which is offline.
+# The container 200 has an environment.
+
+use strict;
+use warnings;
+
+our %ROUTES;
+our %ANNOUNCED;
+our $PAGE = '<script src="/pve2/js/pvemanagerlib.js?ver=9"></script>';
+
+$INC{"$_.pm"} = __FILE__
+    for qw(PVE/Storage/Plugin PVE/Cluster PVE/RESTHandler PVE/RPCEnvironment PVE/Exception PVE/INotify),
+    qw(PVE/APIServer/Utils LWP/UserAgent);
+
+sub PVE::Storage::APIVER { return 15 }
+sub PVE::Storage::Plugin::register { die "registered as a kind of storage\n" }
+sub PVE::INotify::nodename { return 'node1' }
+sub PVE::Cluster::get_nodelist { return [qw(node1 node2 node3)] }
+sub PVE::Cluster::get_members { return { node1 => { online => 1 }, node2 => { online => 1 }, node3 => {} } }
+sub PVE::Cluster::get_vmlist { return { ids => { 100 => {}, 101 => {} } } }
+sub PVE::Cluster::get_node_kv { return {%ANNOUNCED} }
+sub PVE::Cluster::broadcast_node_kv { return warn "announced $_[0]\n" }
+sub PVE::Cluster::get_guest_config_properties { return ($_[1] // 200) == 200 ? { 200 => {} } : {} }
+sub PVE::APIServer::Utils::read_proxy_config { return {} }
+
+sub PVE::Exception::new {
+    my ($class, $message, %more) = @_;
+    return join ' ', $more{code}, keys %{ $more{errors} // {} }, $message;
+}
+
+sub PVE::RESTHandler::register_method {
+    my ($class, $route) = @_;
+    return $ROUTES{ $route->{name} // $class } = $route;
+}
+
+# Carol may audit the guest 100, without passing that on to what is below it.
+sub PVE::RPCEnvironment::get { return bless {}, 'PVE::RPCEnvironment' }
+sub PVE::RPCEnvironment::get_user { return 'carol@pve' }
+sub PVE::RPCEnvironment::permissions { return $_[2] eq '/vms/100' ? { 'VM.Audit' => 0 } : {} }
+sub PVE::RPCEnvironment::get_effective_permissions { return { map { ($_ => {}) } qw(/ /storage/nas /vms/101) } }
+sub PVE::RPCEnvironment::filter_groups { return {} }
+sub PVE::RPCEnvironment::group_member_join { return {} }
+
+sub PVE::Service::pveproxy::get_index { return bless { content => $PAGE }, 'Response' }
+sub LWP::UserAgent::new { return bless {}, 'LWP::UserAgent' }
+sub LWP::UserAgent::get { return PVE::Service::pveproxy::get_index() }
+sub Response::is_success { return 1 }
+
+sub Response::content {
+    my ($self, @content) = @_;
+    die "an unknown kind of page\n" if $self->{content} eq 'unreadable' && caller ne 'main';
+    ($self->{content}) = @content if @content;
+    return $self->{content};
+}
+
+1;

@@ -1,0 +1,77 @@
+// A user's visit to the tab. TabScriptIT compares the log with visit.txt.
+/* global PVE, answers, dialogs, log */
+(async function () {
+  const HTML = "<img alt=x>";
+  const settled = () => new Promise((resolve) => setTimeout(resolve, 4000)); // of the browser's virtual time
+  const answer = (...all) => answers.push(...all.map((data) => (data?.message ? data : { data })));
+  const page = (older, ...changes) => ({ source: "node2", older, changes });
+  const settings = [{ name: "description", before: HTML, after: "a & b" }, { name: "cores", after: "2" }];
+  const row = { number: 7, time: 1, user: HTML, node: "n", object: `vm 100 ${HTML}`, action: "changed", settings };
+  const undoable = { ...row, changeName: "kqzmtwbr", summary: `cores set to ${HTML}`, guest: 100 };
+  const plan = {
+    source: "node2",
+    route: "/nodes/node1/qemu/100",
+    digest: "d1",
+    settings,
+    requests: [{ delete: "net1" }, { cores: "2" }],
+    forRoot: [{ name: "args", after: HTML }],
+    command: "jpmxcfs undo 7",
+    notes: [HTML],
+  };
+  const panel = (selected) => new PVE.panel.Config(selected);
+  const step = async (title, answered, act) => {
+    log(`--- ${title}`);
+    answer(...answered);
+    await act();
+    await settled();
+  };
+  let grid;
+
+  await step("menus; the last panel makes the script fail", [], () => {
+    for (const selected of [{ type: "lxc" }, { id: "root" }, { type: "node" }, { type: "storage" }, undefined]) {
+      log(panel(selected).ids.join(" "));
+    }
+  });
+  const starting = Array(6).fill({ status: 429, message: "starting" });
+  await step("open, while the history starts", [...starting, page(7, undoable)], () => {
+    grid = panel({ type: "qemu", vmid: 100 }).open("jpmxcfs-history");
+  });
+  const creation = { ...row, settings: [], action: "created" };
+  await step("older changes, as an older daemon sends them", [page(5), page(0, creation)], () => grid.press("older"));
+  await step("the end", [], () => {
+    grid.press("older");
+    grid.select(1);
+    grid.press("undo");
+  });
+  await step("preview", [plan], () => {
+    grid.select(0);
+    grid.press("undo");
+  });
+  const task = ["UPID:node1:1", { status: "running" }, { status: "stopped", exitstatus: "OK" }];
+  const pending = [{ key: "cores", pending: 2 }, { key: "memory", pending: 1 }];
+  const undone = { status: 409, message: "any words", errors: { undone: 1 } };
+  const confirm = dialogs[0].buttons[0].handler;
+  await step("undo", [...task, { digest: "d2" }, null, undone, pending, page(0)], confirm);
+  const undoneInWords = { status: 409, message: "change 7 is undone already" };
+  await step("undo with an older node", [null, { digest: "d2" }, null, undoneInWords, [], page(0)], confirm);
+  await step("undo without effect", [null, { digest: "d2" }, null, plan, [], page(0)], confirm);
+  const late = { status: 409, message: "no answer in time" };
+  await step("unchecked undo", [null, { digest: "d2" }, null, late, [], page(0)], confirm);
+  await step("refused undo", [{ status: 403, message: HTML }, [], page(0)], confirm);
+  const blame = [
+    { name: HTML, value: HTML, number: 7, changeName: "kqzmtwbr", time: 1, user: HTML },
+    { name: "cores", value: "2", number: 0, changeName: "", time: 0, user: "" },
+  ];
+  await step("blame", [{ settings: blame }], () => grid.press("blame"));
+  await step("filter, without a daemon", [{ status: 503, message: HTML }], () => grid.type("user", "bob"));
+  await step("without the package on the other node", [{ status: 501, message: "no" }], () => grid.press("reload"));
+  const text = [{ name: "comment", before: 'a "b",\nGröße 🙂' }];
+  const formulas = { ...undoable, user: "=1+1", node: "@n", object: " -2", summary: "\t+3", settings: text };
+  await step("CSV of all pages", [page(7, formulas), page(5), page(0, creation)], () => grid.press("save"));
+  await step("no CSV after an error", [page(7, formulas), { status: 503, message: "gone" }], () => grid.press("save"));
+  await step("datacenter", [{ ...page(0, creation), notes: [HTML] }], () => {
+    grid = panel({ id: "root" }).open("jpmxcfs-history");
+  });
+  await step("findings", [{ findings: [{ place: HTML, text: HTML }] }], () => grid.press("findings"));
+  log(`images: ${document.images.length}`);
+})();

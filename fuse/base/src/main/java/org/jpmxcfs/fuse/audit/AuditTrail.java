@@ -1,0 +1,295 @@
+package org.jpmxcfs.fuse.audit;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.audit.KnownHashes.Known;
+import org.jpmxcfs.fuse.audit.KnownHashes.News;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.audit.AuditChain;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.TreeListener;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.broadcast.StatusRefusal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Continues the chain of hashes every ten minutes, in the background, and exchanges the newest
+ * hashes with the other nodes. Once an hour the newest one is logged, for a log server. It also
+ * carries out the {@link Redactions} of the tree.
+ */
+public final class AuditTrail implements TreeListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
+    private static final String STATUS_KEY = StatusEntries.OWN_PREFIX + "audit";
+    private static final long FIRST_RUN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SECOND_RUN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Each time costs about 20 KB on the disk, as much as half a minute of an idle HA cluster. */
+    private static final long ADVANCE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** Each takes up to 350 bytes of a status value. */
+    private static final int PUBLISHED_MAX = 90;
+
+    private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final DataDirectory data;
+    private final Path replaced;
+    private final String nodeName;
+    private final ChronicleJournal journal;
+    private final Materializer materializer;
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "audit",
+                    PERIOD_NANOS,
+                    this::advanceAll,
+                    (reason, failure) ->
+                            LOG.warn(
+                                    "the audit trail does not continue, trying again: {}",
+                                    reason,
+                                    failure));
+
+    // Used only by the thread, except for volatile fields.
+    private AuditChain chain; // null before the first run
+    private KnownHashes known;
+    private Long advancedNanos; // when the chain was continued; null before the first time
+    private Long savedNanos; // when the known hashes were stored; null before the first time
+    private Long loggedNanos; // when the newest hash was logged; null before the first time
+    private final Set<String> awaited = new HashSet<>(); // redactions that await a segment's end
+    private boolean isEarly = true; // nodes that started together publish their first hashes
+    private Redactions redactions; // null before the start
+    private volatile Node node; // null before the start
+
+    /** Commands keep files that they replace at {@code replaced}, with the time appended. */
+    public AuditTrail(
+            DataDirectory data,
+            Path replaced,
+            String nodeName,
+            ChronicleJournal journal,
+            Materializer materializer) {
+        this.data = data;
+        this.replaced = replaced;
+        this.nodeName = nodeName;
+        this.journal = journal;
+        this.materializer = materializer;
+    }
+
+    public interface Node {
+        StatusEntries entries();
+
+        SharedFiles files();
+
+        void log(String line);
+    }
+
+    public AuditTrail start(Node served) {
+        use(served);
+        task.startAfter(FIRST_RUN_NANOS);
+        return this;
+    }
+
+    void use(Node served) {
+        redactions = new Redactions(served.files());
+        node = served;
+    }
+
+    public String trouble() {
+        return task.trouble();
+    }
+
+    /** Does what is due, and notes the {@link #trouble} if it fails. */
+    void run() {
+        task.attempt();
+    }
+
+    private long advanceAll() throws IOException {
+        try {
+            if (chain == null || isOver(advancedNanos, ADVANCE_NANOS)) {
+                advance();
+            }
+            exchange(node.entries()); // first, because a removal may fail for a long time
+            if (!redact()) {
+                return RETRY_NANOS; // the present segment has to end first
+            }
+            long rest = isEarly ? SECOND_RUN_NANOS : PERIOD_NANOS;
+            isEarly = false;
+            return rest;
+        } catch (IOException | RuntimeException e) {
+            chain = null; // its files may have been deleted
+            throw e;
+        }
+    }
+
+    // --- redactions -----------------------------------------------------------------------------
+
+    /** Carries out what is due; false if the present segment has to end first. */
+    boolean redact() throws IOException {
+        RedactedEntries done = RedactedEntries.of(data);
+        List<Redaction> due =
+                redactions.all().stream().filter(redaction -> !done.has(redaction)).toList();
+        if (due.isEmpty()) {
+            return true;
+        }
+        for (Redaction redaction : due) {
+            if (awaited.add(redaction.id())) {
+                journal.endSegment();
+                // Any entry begins the next segment.
+                node.log(
+                        "%s removes contents of %s from its history, as %s has requested"
+                                .formatted(nodeName, redaction.path(), redaction.user()));
+            }
+        }
+        if (journal.isSegmentEnding()) {
+            return false;
+        }
+        advance();
+        for (Redaction redaction : due) {
+            Optional<SortedSet<Long>> removed =
+                    new RedactionRun(redaction)
+                            .run(data, journal, materializer, chain, this::restAsLong);
+            if (removed.isEmpty()) {
+                if (task.isStopped()) {
+                    return true;
+                }
+                throw new IOException(
+                        "contents of %s stay in the history until the disk has space to write a segment of the journal again; free some"
+                                .formatted(redaction.path()));
+            }
+            materializer.flush();
+            materializer.store().eraseRemnants();
+            deleteKept(redaction);
+            DerivedDatabase.delete(data.view()); // it is built again from what is left
+            done.add(redaction, removed.get());
+            LOG.info(
+                    "contents of {} were removed from the history: {}",
+                    redaction.path(),
+                    Plural.of(removed.get().size(), "entry"));
+        }
+        return true;
+    }
+
+    /** Deletes what commands have kept of the files while they had the contents. */
+    private void deleteKept(Redaction redaction) throws IOException {
+        Instant from = Instant.ofEpochMilli(redaction.fromMillis());
+        Instant to = Instant.ofEpochMilli(redaction.toMillis());
+        for (String path : redaction.paths()) {
+            DatedCopy.delete(replaced, DatedCopy.TREE.resolve(path), from, to);
+        }
+    }
+
+    @Override
+    public void named(Attributes file) {
+        if (Redactions.isRecord(file.name()) && node != null) {
+            task.wake();
+        }
+    }
+
+    // --- chain ----------------------------------------------------------------------------------
+
+    /** Adds the entries that are final and on stable storage to the chain. */
+    void advance() throws IOException {
+        if (chain == null) {
+            known = KnownHashes.of(data);
+            chain = AuditChain.open(data.journal(), journal);
+        }
+        long last = Math.min(materializer.tree().appliedIndex(), journal.syncedIndex());
+        chain.advance(journal, last, this::restAsLong);
+        chain.dropBefore(journal.firstIndex());
+        advancedNanos = System.nanoTime();
+    }
+
+    /** Leaves at least half of a processor to others; false if this node is stopping. */
+    private boolean restAsLong(long workedNanos) {
+        if (task.isStopped()) {
+            return false;
+        }
+        task.rest(workedNanos);
+        return true;
+    }
+
+    void exchange(StatusEntries entries) throws IOException {
+        long now = System.currentTimeMillis();
+        for (String node : entries.nodes()) {
+            if (!node.equals(nodeName)) {
+                entries.get(node, STATUS_KEY)
+                        .flatMap(value -> StatusJson.find(value, News.class))
+                        .ifPresent(news -> receive(node, news, now));
+            }
+        }
+        publish(entries);
+        if (isOver(savedNanos, DAY_NANOS) || known.hasNewNode()) {
+            known.save();
+            savedNanos = System.nanoTime();
+        }
+        if (isOver(loggedNanos, HOUR_NANOS)) {
+            loggedNanos = System.nanoTime();
+            LOG.info(
+                    "audit: the hash of entry {} is {}, journal {}",
+                    chain.head().index(),
+                    chain.head().hash(),
+                    chain.head().journal());
+        }
+    }
+
+    /** Publishes the newest hash, and those of as many journals as a status value takes. */
+    private void publish(StatusEntries entries) throws IOException {
+        List<Known> newest = known.newestBy(nodeName).stream().limit(PUBLISHED_MAX).toList();
+        Optional<StatusRefusal> refusal =
+                entries.set(STATUS_KEY, StatusJson.bytes(new News(chain.head(), newest)));
+        if (refusal.isPresent()) {
+            throw new IOException(
+                    "the newest hash cannot be sent to the other nodes: " + refusal.get());
+        }
+    }
+
+    private static boolean isOver(Long sinceNanos, long nanos) {
+        return sinceNanos == null || System.nanoTime() - sinceNanos > nanos;
+    }
+
+    private void receive(String node, News news, long nowMillis) {
+        if (news.head() != null) {
+            Known remembered = new Known(nodeName, node, nowMillis, news.head());
+            if (remembered.isWhole()) {
+                known.add(remembered);
+            }
+        }
+        news.known().stream()
+                .filter(
+                        reported ->
+                                reported.by().equals(node)
+                                        && (reported.of().equals(nodeName)
+                                                || reported.head().journal().equals(journal.id())))
+                .forEach(known::add);
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (task.stop() && chain != null) {
+                journal.sync(journal.lastIndex());
+                advance();
+                known.save();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("the audit trail lacks the last entries: {}", FailureText.of(e));
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package org.jpmxcfs.fuse.audit;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.audit.AuditChain;
+import org.jpmxcfs.log.audit.ChainHead;
+
+/**
+ * Hashes of journals that nodes remember: what this node knows of the others, and what they know of
+ * it. The last one of each hour is kept, after a week that of each day, and none for longer than
+ * the usual history.
+ */
+public final class KnownHashes {
+    private static final String FILE = "known.json";
+
+    /** Hours of a week, and the one that has begun. Older hashes are reduced to one a day. */
+    private static final int HOURS_MAX = 7 * 24 + 1;
+
+    private static final int DAYS_MAX = 400;
+
+    private final Path file;
+    private final TreeMap<String, Known> byHour = new TreeMap<>();
+    private boolean hasNewNode;
+
+    /**
+     * A hash that a node remembers.
+     *
+     * @param timeMillis when that node received it, in milliseconds since 1970
+     */
+    public record Known(String by, String of, long timeMillis, ChainHead head) {
+        boolean isWhole() {
+            return by != null
+                    && of != null
+                    && head != null
+                    && head.journal() != null
+                    && head.hash() != null;
+        }
+
+        private long hour() {
+            return TimeUnit.MILLISECONDS.toHours(timeMillis);
+        }
+
+        private long day() {
+            return TimeUnit.MILLISECONDS.toDays(timeMillis);
+        }
+
+        private String key() {
+            return String.join("\t", by, of, head.journal().toString());
+        }
+    }
+
+    /** The status value of a node: its own newest hash, and those that it remembers. */
+    record News(ChainHead head, List<Known> known) {
+        News {
+            known = known == null ? List.of() : known.stream().filter(Known::isWhole).toList();
+        }
+    }
+
+    private record Stored(List<Known> known) {}
+
+    private KnownHashes(Path file) {
+        this.file = file;
+    }
+
+    public static KnownHashes of(DataDirectory data) throws IOException {
+        KnownHashes hashes = new KnownHashes(AuditChain.directoryIn(data.journal()).resolve(FILE));
+        if (Files.exists(hashes.file)) {
+            Stored stored = StatusJson.read(Files.readAllBytes(hashes.file), Stored.class);
+            if (stored.known() != null) {
+                stored.known().stream().filter(Known::isWhole).forEach(hashes::add);
+            }
+        }
+        return hashes;
+    }
+
+    /**
+     * The members of a Corosync cluster from which no hash has come: they run pmxcfs, or have just
+     * joined. They take no part in trials, and remove nothing from their history.
+     */
+    public static List<String> missing(OrderStatus order, DataDirectory data) throws IOException {
+        if (order.inCluster().filter(OrderStatus.Cluster::isCorosync).isEmpty()) {
+            return List.of();
+        }
+        Set<String> known = of(data).all().stream().map(Known::of).collect(Collectors.toSet());
+        return order.members().stream()
+                .filter(member -> !member.self() && !known.contains(member.name()))
+                .map(OrderStatus.Member::name)
+                .toList();
+    }
+
+    /** Adds a hash, in the place of an earlier one of the same hour. */
+    void add(Known known) {
+        String series = known.key() + '\t';
+        String first = byHour.ceilingKey(series);
+        hasNewNode |= first == null || !first.startsWith(series);
+        byHour.merge(
+                series + "%010d".formatted(known.hour()),
+                known,
+                (old, fresh) -> fresh.timeMillis() >= old.timeMillis() ? fresh : old);
+    }
+
+    /** All hashes; those of one journal, as remembered by one node, oldest first. */
+    public List<Known> all() {
+        return List.copyOf(byHour.values());
+    }
+
+    /** The newest hash of each journal that a node remembers; last heard of comes first. */
+    List<Known> newestBy(String node) {
+        Map<String, Known> newest = new HashMap<>();
+        for (Known known : byHour.values()) {
+            if (known.by().equals(node)) {
+                // The one of more entries, whatever a clock said.
+                newest.merge(
+                        known.key(), known, (a, b) -> b.head.index() >= a.head.index() ? b : a);
+            }
+        }
+        return newest.values().stream()
+                .sorted(Comparator.comparingLong(Known::timeMillis).reversed())
+                .toList();
+    }
+
+    /** Whether a node or journal was added since the last {@link #save}. */
+    boolean hasNewNode() {
+        return hasNewNode;
+    }
+
+    /**
+     * Of days that are long ago, keeps only the last hash, and drops the oldest ones. Time is
+     * counted in hours and days of which there is a hash, for each node that remembers them. So a
+     * clock that was wrong for a while makes nothing old.
+     */
+    private void thin() {
+        Map<String, TreeSet<Long>> hours = new HashMap<>();
+        Map<String, TreeSet<Long>> days = new HashMap<>();
+        for (Known known : byHour.values()) {
+            hours.computeIfAbsent(known.by(), by -> new TreeSet<>()).add(known.hour());
+            days.computeIfAbsent(known.by(), by -> new TreeSet<>()).add(known.day());
+        }
+        hours.values().forEach(all -> keepNewest(all, HOURS_MAX));
+        days.values().forEach(all -> keepNewest(all, DAYS_MAX));
+        Known later = null;
+        Iterator<Known> newestFirst = byHour.descendingMap().values().iterator();
+        while (newestFirst.hasNext()) {
+            Known known = newestFirst.next();
+            boolean isLastOfDay =
+                    later == null || !later.key().equals(known.key()) || later.day() != known.day();
+            boolean isRecent = hours.get(known.by()).contains(known.hour());
+            boolean isKept = isRecent || isLastOfDay && days.get(known.by()).contains(known.day());
+            if (isKept) {
+                later = known;
+            } else {
+                newestFirst.remove();
+            }
+        }
+    }
+
+    private static void keepNewest(TreeSet<Long> times, int count) {
+        while (times.size() > count) {
+            times.pollFirst();
+        }
+    }
+
+    void save() throws IOException {
+        thin();
+        hasNewNode = false;
+        DurableFiles.replace(file, StatusJson.bytes(new Stored(all())));
+    }
+}

@@ -1,0 +1,299 @@
+package org.jpmxcfs.fuse.data;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.UserException;
+
+/**
+ * Keeps a data directory to one process. It locks the file that pmxcfs locks, and the directory
+ * itself, since that file may be deleted. The kernel releases both when the process dies. Another
+ * file notes the process and its mount point.
+ */
+public final class DataDirLock implements AutoCloseable {
+    private static final Path LOCKS = Path.of("/proc/locks");
+
+    private final DataDirectory data;
+    private final Map<Path, Held> held = new ConcurrentHashMap<>(); // changed under this
+    private String note = ProcessHandle.current().pid() + "\n"; // guarded by this
+
+    private record Held(FileIdentity file, int descriptor) {}
+
+    /** Another process uses the data directory. */
+    static final class InUseException extends UserException {
+        private static final long serialVersionUID = 1L;
+
+        InUseException(String message) {
+            super(message);
+        }
+    }
+
+    private DataDirLock(DataDirectory data) {
+        this.data = data;
+    }
+
+    /** Also completes what a killed command has begun. */
+    public static DataDirLock take(DataDirectory data) throws UserException {
+        DataDirLock taken = new DataDirLock(data);
+        try {
+            if (isNoteLocked(data)) {
+                throw inUse(data);
+            }
+            taken.lock();
+            NodeRecord.settle(data);
+            taken.writeNote();
+            return taken;
+        } catch (IOException e) {
+            taken.close();
+            throw unusable(data, e);
+        }
+    }
+
+    private void lock() throws IOException {
+        Files.createDirectories(
+                data.path(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
+        Path path = data.lockFile();
+        try {
+            Files.createFile(path, FileTree.OWNER_FILE);
+        } catch (FileAlreadyExistsException e) {
+            // It remains after its holder has ended.
+        }
+        path.getFileSystem().provider().checkAccess(path, AccessMode.WRITE); // says why it fails
+        lock(data.path());
+        lock(path);
+    }
+
+    private void lock(Path path) throws UserException {
+        Held before = held.get(path);
+        if (before == null || !before.file.isInPlace()) {
+            int descriptor = Libc.lock(path.toString()).orElseThrow(() -> inUse(data));
+            held.put(path, new Held(FileIdentity.of(path), descriptor));
+            if (before != null) {
+                Libc.close(before.descriptor);
+            }
+        }
+    }
+
+    /** Whether an earlier version runs. Some lock only the note, with fcntl(2). */
+    private static synchronized boolean isNoteLocked(DataDirectory data) {
+        try (FileChannel note = FileChannel.open(data.holder())) {
+            return note.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (IOException noneOrNotOurs) {
+            return false;
+        }
+    }
+
+    private static UserException unusable(DataDirectory data, IOException e) {
+        if (e instanceof UserException known) {
+            return known;
+        }
+        String remedy =
+                e instanceof AccessDeniedException
+                        ? "run it as root, or choose another --data-dir"
+                        : "check the path and its permissions";
+        return new UserException(
+                "%s: data directory cannot be used (%s); %s".formatted(data, reason(e), remedy));
+    }
+
+    private static String reason(IOException e) {
+        if (e instanceof FileAlreadyExistsException there) {
+            // That something exists is known without the disk.
+            boolean isFile = Files.isRegularFile(Path.of(there.getFile()));
+            return isFile ? "it is a file" : "its disk fails: see 'dmesg'";
+        }
+        return e instanceof NoSuchFileException ? "it cannot be made there" : FailureText.of(e);
+    }
+
+    /** Whether both files still exist, so that other processes see the lock. */
+    public boolean isInPlace() {
+        return held.values().stream().allMatch(one -> one.file.isInPlace())
+                && Files.exists(data.holder());
+    }
+
+    /** Takes the lock again if its file was deleted, moved or replaced. */
+    public synchronized void takeAgain() throws UserException {
+        try {
+            lock();
+            writeNote();
+        } catch (IOException e) {
+            throw unusable(data, e);
+        }
+    }
+
+    /** Whether a daemon of this program or of pmxcfs has the directory. For other processes. */
+    public static boolean isTaken(DataDirectory data) {
+        return isLocked(data.path()) || isLocked(data.lockFile()) || isNoteLocked(data);
+    }
+
+    /** Whether pmxcfs has the directory. It locks only the file, as earlier versions of ours do. */
+    public static boolean isTakenByPmxcfs(DataDirectory data) {
+        return !isNotedProcessAlive(data) && isLocked(data.lockFile()) && !isLocked(data.path());
+    }
+
+    private static boolean isNotedProcessAlive(DataDirectory data) {
+        return note(data).stream()
+                .limit(1)
+                .anyMatch(pid -> target(Path.of("/proc", pid, "exe")).toString().contains("java"));
+    }
+
+    private static boolean isLocked(Path path) {
+        OptionalInt lock = Libc.lock(path.toString());
+        lock.ifPresent(Libc::close);
+        return lock.isEmpty() && Files.exists(path);
+    }
+
+    /** Notes the mount point, for {@link #mountPoint}. */
+    public synchronized void recordMountPoint(Path mountPoint) throws UserException {
+        note = ProcessHandle.current().pid() + "\n" + mountPoint + "\n";
+        try {
+            writeNote();
+        } catch (IOException e) {
+            throw new UserException(e);
+        }
+    }
+
+    private void writeNote() throws IOException {
+        Files.writeString(data.holder(), note);
+    }
+
+    /** The id of the process that had the lock last and, once it is known, its mount point. */
+    private static List<String> note(DataDirectory data) {
+        try {
+            return Files.readAllLines(data.holder());
+        } catch (IOException noneOrNotOurs) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Where the daemon of a data directory mounts its tree, or answers without a mount. A dead
+     * mount does not count.
+     */
+    public static Optional<Path> mountPoint(DataDirectory data) {
+        List<String> note = note(data);
+        return note.stream()
+                .skip(1)
+                .map(Path::of)
+                .filter(at -> isServed(at, note.get(0)) || DaemonSockets.hasDaemon(at))
+                .filter(at -> !isTakenByPmxcfs(data)) // the note is from before the way back
+                .findFirst();
+    }
+
+    // The mount is asked only if the process is gone: a daemon that is stuck would not answer.
+    private static boolean isServed(Path mountPoint, String pid) {
+        return MountPoints.isMounted(mountPoint)
+                && (Files.exists(Path.of("/proc", pid, "exe")) || !MountPoints.isDead(mountPoint));
+    }
+
+    /**
+     * Finds the daemon of a mount by its open files: a question could keep the mount busy. Empty
+     * for a past state, for a daemon that died, and where this user may not look.
+     */
+    public static Optional<ProcessHandle> daemonAt(Path mountPoint) {
+        return ProcessHandle.allProcesses()
+                .filter(process -> Processes.isOfThisProgram(process.pid()))
+                .filter(process -> isServing(process.pid(), mountPoint))
+                .findFirst();
+    }
+
+    // It notes the mount point when it begins to start. Until it has the device, what is mounted
+    // there is the rest of another. And in a container the same path is another place.
+    private static boolean isServing(long pid, Path mountPoint) {
+        List<String> note = List.of(Long.toString(pid), mountPoint.toString());
+        List<Path> files = openFiles(pid);
+        return files.contains(Path.of("/dev/fuse"))
+                && files.stream()
+                        .filter(file -> file.endsWith(DataDirectory.LOCK_FILE))
+                        .anyMatch(file -> note(new DataDirectory(file.getParent())).equals(note))
+                && Processes.sharesMounts(pid);
+    }
+
+    private static List<Path> openFiles(long pid) {
+        try (Stream<Path> links = Files.list(Path.of("/proc/" + pid + "/fd"))) {
+            return links.map(DataDirLock::target).toList();
+        } catch (IOException | UncheckedIOException goneOrNotOurs) {
+            return List.of();
+        }
+    }
+
+    private static Path target(Path link) {
+        try {
+            return Files.readSymbolicLink(link);
+        } catch (IOException closedMeanwhile) {
+            return link;
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        held.values().forEach(one -> Libc.close(one.descriptor));
+    }
+
+    private static UserException inUse(DataDirectory data) {
+        List<String> note = note(data);
+        Optional<String> holder = holder(data.lockFile(), "FLOCK");
+        if (note.isEmpty() || !note.get(0).matches("[0-9]{1,9}") || isOfPmxcfs(data, holder)) {
+            return new InUseException(
+                    "%s: a running pmxcfs%s uses this data directory; record its changes with %s, replace it with 'jpmxcfs service install', stop it with %s, or choose another --data-dir"
+                            .formatted(
+                                    data,
+                                    holder.map(pid -> " (process " + pid + ")").orElse(""),
+                                    DaemonCommands.ofObserver().start(),
+                                    DaemonCommands.ofPmxcfs().stop()));
+        }
+        String remedy = "; wait for that one";
+        if (note.size() > 1) {
+            Path point = Path.of(note.get(1));
+            DaemonCommands daemon =
+                    DaemonCommands.ofProcess(Long.parseLong(note.get(0)), point, data);
+            remedy = ", mounted on %s; stop it with %s".formatted(point, daemon.stop());
+        }
+        return new InUseException(
+                "%s: data directory is in use by the daemon with process id %s%s, or choose another --data-dir"
+                        .formatted(data, note.get(0), remedy));
+    }
+
+    /** In a container, the kernel names no holder once pmxcfs has gone to the background. */
+    private static boolean isOfPmxcfs(DataDirectory data, Optional<String> holder) {
+        return holder.isPresent()
+                ? !note(data).contains(holder.get())
+                : !isNotedProcessAlive(data) && isLocked(data.lockFile());
+    }
+
+    /** The id of another process that has a lock of this type: {@code FLOCK} or {@code POSIX}. */
+    static Optional<String> holder(Path file, String type) {
+        long self = ProcessHandle.current().pid();
+        // A line is "1: FLOCK ADVISORY WRITE 1234 08:01:56789 0 EOF"; "->" marks a waiting process.
+        try (Stream<String> lines = Files.lines(LOCKS)) {
+            String inode = ":" + Files.getAttribute(file, "unix:ino");
+            return lines.map(line -> line.split("\\s+"))
+                    .filter(w -> w.length > 5 && w[1].equals(type) && w[5].endsWith(inode))
+                    .map(w -> w[4])
+                    .filter(pid -> Long.parseLong(pid) > 0 && Long.parseLong(pid) != self)
+                    .findFirst();
+        } catch (IOException | RuntimeException unknown) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package org.jpmxcfs.fuse.data;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+
+/** The directory where a node keeps its state: the one place that knows the names of its files. */
+public record DataDirectory(Path path) {
+    static final String LOCK_FILE = ".pmxcfs.lockfile";
+
+    public static final DataDirectory OF_SYSTEM =
+            new DataDirectory(Path.of("/var/lib/pve-cluster"));
+
+    /** That of a node which follows a running pmxcfs. */
+    public static final DataDirectory OBSERVED =
+            new DataDirectory(Path.of("/var/lib/jpmxcfs/observed"));
+
+    /** The database: a view of the journal, as the original has it. */
+    public Path database() {
+        return path.resolve("config.db");
+    }
+
+    public Path journal() {
+        return path.resolve("journal");
+    }
+
+    /** The history as objects and settings. It goes wherever the journal and its index go. */
+    public Path view() {
+        return HistoryIndex.in(journal()).resolve("objects.db");
+    }
+
+    /** The state that the journal begins with. */
+    public Path base() {
+        return path.resolve("base.db");
+    }
+
+    /** What the tree and its history consist of: files, and the directory of the journal. */
+    public List<Path> treeFiles() {
+        return List.of(
+                path.resolve("config.db-shm"),
+                path.resolve("config.db-wal"),
+                database(),
+                fingerprint(),
+                journal(),
+                base());
+    }
+
+    Path node() {
+        return path.resolve("node.json");
+    }
+
+    /** What a member needs beside its tree: identity, mark and notes. */
+    public Path cluster() {
+        return path.resolve("cluster");
+    }
+
+    public Path mark() {
+        return cluster().resolve("mark.json");
+    }
+
+    /** Repeats {@link #node} for a member whose tree may have changed without its cluster. */
+    Path servedAlone() {
+        return cluster().resolve("served-alone");
+    }
+
+    /** Likewise: there until a node that began with an empty tree has a cluster's. */
+    Path joining() {
+        return path.resolve("joining");
+    }
+
+    /** Of earlier versions, as the next two: {@link NodeRecord#hasChangedEngine}. */
+    Path engineChanged() {
+        return path.resolve("engine-changed");
+    }
+
+    Path renaming() {
+        return path.resolve("renaming");
+    }
+
+    Path adopting() {
+        return path.resolve("adopting");
+    }
+
+    /** What the database was when it was last closed here. */
+    public Path fingerprint() {
+        return path.resolve(".written");
+    }
+
+    public Path syslogPosition() {
+        return path.resolve("syslog-position");
+    }
+
+    /** What the daily mail of an observer has reported. */
+    public Path dailyMail() {
+        return path.resolve("daily-mail");
+    }
+
+    /** Exists if an observer used the directory last; see {@link DiskLimits}. */
+    Path observerMark() {
+        return path.resolve(".observer");
+    }
+
+    /** What was found in the bare mount point. */
+    Path stray() {
+        return path.resolve("stray");
+    }
+
+    /** Held with flock(2) by the process that uses the directory, also by pmxcfs. */
+    Path lockFile() {
+        return path.resolve(LOCK_FILE);
+    }
+
+    /** Says which process that is. */
+    Path holder() {
+        return path.resolve(".lockfile");
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

@@ -1,0 +1,99 @@
+package org.jpmxcfs.fuse.data;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jpmxcfs.log.util.DiskSpace;
+import org.jpmxcfs.log.util.FileTree;
+
+/**
+ * The free space of a node's disk, and what the history may take of it. Three limits apply, from
+ * the highest to the lowest:
+ *
+ * <ol>
+ *   <li>{@link Retention} deletes the oldest entries so that {@link #reserveBytes} stay free.
+ *   <li>The view and the index stop growing halfway between the two other limits.
+ *   <li>When the disk {@linkplain #isFull is full}, changes wait while the history is given up.
+ * </ol>
+ *
+ * @param databaseBytes the size of {@code config.db}, and so about that of a new base
+ * @param foreignBytes what the node never uses, because it belongs to pmxcfs
+ */
+public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, long foreignBytes) {
+    /** An observer records nothing while less is free, and leaves the rest to pmxcfs. */
+    public static final long LEFT_TO_PMXCFS_BYTES = 128L << 20;
+
+    /** Enough for the changes in flight, and for a transaction of the database. */
+    private static final long WORKING_BYTES = 8L << 20;
+
+    private static final long RESERVE_BYTES_MAX = 512L << 20;
+    private static final int RESERVE_PART = 10;
+
+    /** Stands for the size of a file system that reports none. */
+    private static final long UNLIMITED_BYTES = 1L << 60;
+
+    /** Measures the disk of the journal. */
+    public static DiskLimits of(DataDirectory data) {
+        return of(data, data.journal());
+    }
+
+    /** Measures the disk of a directory that holds a part of the history. */
+    public static DiskLimits of(DataDirectory data, Path directory) {
+        boolean isObserver = Files.exists(data.observerMark());
+        long freeBytes =
+                isObserver ? directory.toFile().getUsableSpace() : DiskSpace.freeBytes(directory);
+        long totalBytes = directory.toFile().getTotalSpace();
+        long databaseBytes = data.database().toFile().length();
+        if (totalBytes == 0) { // also a directory that was moved, which must not cost the history
+            return new DiskLimits(UNLIMITED_BYTES, UNLIMITED_BYTES, databaseBytes, 0);
+        }
+        return new DiskLimits(
+                totalBytes, freeBytes, databaseBytes, isObserver ? LEFT_TO_PMXCFS_BYTES : 0);
+    }
+
+    /** Records whether the node is an observer, for all processes that write its history. */
+    public static void setObserver(DataDirectory data, boolean isObserver) throws IOException {
+        if (!isObserver) {
+            Files.deleteIfExists(data.observerMark());
+        } else if (Files.notExists(data.observerMark())) {
+            Files.createFile(data.observerMark(), FileTree.OWNER_FILE);
+        }
+    }
+
+    /** As {@link #isFull()}, but with only two system calls while there is plenty of space. */
+    static boolean isFull(DataDirectory data) {
+        long plentyBytes = LEFT_TO_PMXCFS_BYTES + WORKING_BYTES + data.database().toFile().length();
+        return data.journal().toFile().getUsableSpace() < plentyBytes && of(data).isFull();
+    }
+
+    boolean isFull() {
+        return freeBytes < fullBytes();
+    }
+
+    private long fullBytes() {
+        return foreignBytes + WORKING_BYTES + databaseBytes;
+    }
+
+    long tenthBytes() {
+        return totalBytes / RESERVE_PART;
+    }
+
+    /**
+     * What stays free for other programs: a tenth of the disk, 512 MiB at most. It is more if
+     * advancing the base needs more, which writes two copies of it.
+     */
+    public long reserveBytes() {
+        long advancingBytes = fullBytes() + WORKING_BYTES + 2 * databaseBytes;
+        return Math.max(advancingBytes, Math.min(RESERVE_BYTES_MAX, tenthBytes()));
+    }
+
+    /** How much the view or the index may still write; 0 for nothing. */
+    public long derivedBytesMax() {
+        return Math.max(0, freeBytes - (reserveBytes() + fullBytes()) / 2);
+    }
+
+    /** Whether a copy of the database fits without filling the disk for other programs. */
+    boolean hasSpaceForBase() {
+        return freeBytes > databaseBytes + WORKING_BYTES / 8;
+    }
+}

@@ -1,0 +1,144 @@
+package org.jpmxcfs.fuse.data;
+
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+
+/**
+ * Limits how much of the past the journal keeps.
+ *
+ * @param age entries younger than this are kept, at least a minute
+ * @param bytes the most that the journal may take on the disk, at least 1 MiB
+ * @param scarceBytes the most that it may take unless a tenth of the disk stays free
+ * @param segmentBytesMax size at which a segment ends at the latest
+ */
+public record History(Duration age, long bytes, long scarceBytes, long segmentBytesMax) {
+    private static final long SEGMENT_BYTES_MAX = 64 << 20;
+
+    /** A year or 4 GiB; above 1 GiB a tenth of the disk stays free. */
+    public static final History DEFAULT =
+            new History(Duration.ofDays(365), 4L << 30, 1L << 30, SEGMENT_BYTES_MAX);
+
+    private static final long BYTES_MIN = 1 << 20;
+
+    /** One part in this many of the age is kept longer, and of the size is left free. */
+    private static final int SLACK = 16;
+
+    private static final int FREE_AFTER_DROP = 3;
+
+    private static final Duration CLOCK_STEADY_MAX = Duration.ofHours(1);
+
+    /** Segments of twelve hours in a year. Each start lists them and reads their beginnings. */
+    private static final int SEGMENTS_MAX = 730;
+
+    /** A history that may take its whole size however large the disk is. */
+    public History(Duration age, long bytes) {
+        this(age, bytes, bytes, SEGMENT_BYTES_MAX);
+    }
+
+    public History {
+        if (age.compareTo(Duration.ofMinutes(1)) < 0) {
+            throw new IllegalArgumentException("history of " + age + " is below a minute");
+        }
+        if (bytes < BYTES_MIN) {
+            throw new IllegalArgumentException("history of " + bytes + " bytes is below 1MiB");
+        }
+    }
+
+    long segmentBytes() {
+        return Math.min(segmentBytesMax, bytes / SLACK);
+    }
+
+    /** The same with segments that are small beside the free space of a disk. */
+    public History on(DataDirectory data) {
+        if (!Files.exists(data.path())) {
+            return this;
+        }
+        DiskLimits disk = DiskLimits.of(data, data.path());
+        long part = (disk.freeBytes() - disk.foreignBytes()) / SLACK;
+        return new History(
+                age, bytes, scarceBytes, Math.min(SEGMENT_BYTES_MAX, Math.max(BYTES_MIN, part)));
+    }
+
+    /** Time after which a segment ends: a minute to an hour, or more in a long history. */
+    long segmentMillis() {
+        long part = Math.max(Duration.ofMinutes(1).toMillis(), age.toMillis() / SLACK);
+        long longest = Math.max(Duration.ofHours(1).toMillis(), age.toMillis() / SEGMENTS_MAX);
+        return Math.min(longest, part);
+    }
+
+    /** How long a clock has to run without being set before it decides what is too old. */
+    Duration steadyTime() {
+        Duration part = age.dividedBy(SLACK);
+        return part.compareTo(CLOCK_STEADY_MAX) < 0 ? part : CLOCK_STEADY_MAX;
+    }
+
+    /** Index of the first entry to keep; a time of 0 keeps old entries. */
+    long firstIndexToKeep(JournalStat journal, long nowMillis, long spaceBytes) {
+        return Math.max(firstYoung(journal, nowMillis), firstInSize(journal, bytesMax(spaceBytes)));
+    }
+
+    /**
+     * How much a journal may take so that the reserve of its disk stays free. Above {@link
+     * #scarceBytes} a whole tenth of the disk does.
+     */
+    long spaceBytes(JournalStat journal, DiskLimits disk) {
+        long availableBytes = journal.diskBytes() + disk.freeBytes();
+        long most = Math.max(0, availableBytes - disk.reserveBytes());
+        return Math.min(most, Math.max(scarceBytes, availableBytes - disk.tenthBytes()));
+    }
+
+    /** The most that the journal may take. A disk without space still leaves it two segments. */
+    long bytesMax(long spaceBytes) {
+        return Math.min(bytes, Math.max(2 * segmentBytes(), spaceBytes));
+    }
+
+    /** A segment is as old as its newest entry, just before the next segment. */
+    private long firstYoung(JournalStat journal, long nowMillis) {
+        List<SegmentStat> segments = journal.segments();
+        long[] started = startedMillis(segments, nowMillis);
+        long limitMillis = nowMillis - age.toMillis();
+        long slackMillis = age.toMillis() / SLACK;
+        int first = 0;
+        while (first + 1 < segments.size() && started[first + 1] <= limitMillis) {
+            first++;
+        }
+        boolean isWorthIt = started[0] <= limitMillis - slackMillis;
+        return isWorthIt ? segments.get(first).firstIndex() : journal.firstIndex();
+    }
+
+    /**
+     * When each segment was begun, at the latest: a time in the future, or before that of an
+     * earlier segment, is wrong and makes nothing older.
+     */
+    private static long[] startedMillis(List<SegmentStat> segments, long nowMillis) {
+        long[] started = new long[segments.size()];
+        long next = nowMillis;
+        for (int i = started.length - 1; i >= 0; i--) {
+            long noted = segments.get(i).startedMillis();
+            next = noted > nowMillis ? next : noted;
+            started[i] = next;
+        }
+        for (int i = 1; i < started.length; i++) {
+            started[i] = Math.max(started[i - 1], started[i]);
+        }
+        return started;
+    }
+
+    private long firstInSize(JournalStat journal, long bytesMax) {
+        List<SegmentStat> segments = journal.segments();
+        long left = journal.diskBytes();
+        if (left <= bytesMax - bytesMax / SLACK) {
+            return journal.firstIndex();
+        }
+        int first = 0;
+        while (first + 1 < segments.size()
+                && left > bytesMax - FREE_AFTER_DROP * bytesMax / SLACK) {
+            left -= segments.get(first).diskBytes();
+            first++;
+        }
+        return segments.get(first).firstIndex();
+    }
+}

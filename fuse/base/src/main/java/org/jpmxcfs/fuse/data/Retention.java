@@ -1,0 +1,523 @@
+package org.jpmxcfs.fuse.data;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.DiskSpace;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.DatabaseRebuild;
+import org.jpmxcfs.materializer.history.HistoryIndexer;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.sqlite.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes old segments of the journal, compresses others, and maintains the history's index. It
+ * first advances the base over the deleted entries, so that base and journal always give the whole
+ * state. If the journal grows faster than that, the present state becomes the base, and the history
+ * before it is lost.
+ *
+ * <p>Changes come before the history. When the disk {@linkplain DiskLimits is full}, the thread
+ * that appends waits while the history is given up, which needs neither space nor the help of
+ * another process.
+ */
+public final class Retention implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+    private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** How long a change waits for space to be made, before it takes what is left. */
+    private static final Duration SPACE_MADE_WITHIN = Duration.ofSeconds(5);
+
+    /** Raft releases entries on its own threads, of which one may be waiting for space. */
+    private static final Duration RELEASED_WITHIN = Duration.ofMillis(100);
+
+    /** A smaller segment is not ended early: giving it up would free too little. */
+    private static final long ENDED_BYTES_MIN = 1 << 20;
+
+    private static final int REPLAY_PART_ENTRIES = 4_096;
+
+    private static final Duration LOSS_REPORTED = Duration.ofDays(1);
+
+    /** History that its limits would have kept was deleted. */
+    private record Loss(Instant time, long firstIndex, long freeBytes) {}
+
+    private final History history;
+    private final ChronicleJournal journal;
+    private final Materializer materializer;
+    private final DataDirectory data;
+    private final Path base;
+    private final Path readersLock;
+    private final InstantSource clock;
+    private final SteadyClock steadyClock;
+    private final LongUnaryOperator
+            neededFrom; // by other nodes of a cluster, at an index or before
+    private final HistoryIndexer indexing;
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "retention", RECHECK_NANOS, this::maintain, (reason, cause) -> warn(reason));
+    private final AtomicInteger begunSegments = new AtomicInteger(); // since the last drop()
+    private final AtomicLong spaceRequests = new AtomicLong();
+    private volatile long servedRequests; // those that came before the last finished drop() began
+    private long closedBytes; // of the segments that had ended at the last drop()
+    private long bytesMax = Long.MAX_VALUE; // see isPastLimit
+    private boolean isDropPending; // until the database is written, or Raft releases entries
+    private boolean isBaseGivenUp; // on a full disk, also by an earlier run
+    private String warned = ""; // the last reason that was logged; empty after a drop
+    private volatile boolean isBlocked; // by another process that reads the journal
+    private volatile Loss loss; // the last one; null before the first
+    private boolean isGuarding; // the thread is started
+    private boolean isQuiet; // no segment has begun during the last rest
+    private int replayedCount;
+    private long replayPartNanos; // when the present part of a replay began
+
+    public Retention(
+            History history,
+            ChronicleJournal journal,
+            Materializer materializer,
+            DataDirectory data,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            LongUnaryOperator neededFrom) {
+        this.history = history;
+        this.journal = journal;
+        this.materializer = materializer;
+        this.data = data;
+        this.base = data.base();
+        this.isBaseGivenUp = Files.notExists(base);
+        this.readersLock = ReadOnlyJournal.lockFile(data.journal());
+        this.clock = clock;
+        this.steadyClock = new SteadyClock(clock, nanoTime);
+        this.neededFrom = neededFrom;
+        this.indexing = new HistoryIndexer(data.journal(), data.base());
+    }
+
+    /**
+     * Makes space whenever a change finds the disk full. All other work waits for {@link #start}.
+     */
+    public Retention guardSpace() {
+        if (!isGuarding) {
+            isGuarding = true;
+            journal.setSpaceCheck(this::awaitSpace);
+            task.startAfter(BackgroundTask.UNTIL_WOKEN);
+        }
+        return this;
+    }
+
+    public Retention start() {
+        journal.onSegment(
+                () -> {
+                    begunSegments.incrementAndGet();
+                    task.wake();
+                });
+        guardSpace();
+        task.wake();
+        return this;
+    }
+
+    /** On a full disk, waits for one attempt to make space. Runs on the thread that appends. */
+    private void awaitSpace() {
+        if (DiskLimits.isFull(data)) {
+            long request = spaceRequests.incrementAndGet();
+            task.wake();
+            Polling.await(SPACE_MADE_WITHIN, () -> servedRequests >= request || task.isStopped());
+        }
+    }
+
+    private boolean isSpaceAwaited() {
+        return spaceRequests.get() > servedRequests;
+    }
+
+    /** Drops old segments; returns whether it did, so that more may be due. */
+    boolean drop() throws IOException {
+        begunSegments.set(0);
+        boolean isDropped = DiskLimits.isFull(data) ? giveUpHistory() : dropOldest();
+        if (isBaseGivenUp) {
+            isBaseGivenUp = Files.notExists(base) && !tryToRenewBase();
+        }
+        return isDropped;
+    }
+
+    private boolean dropOldest() throws IOException {
+        JournalStat stat = journal.stat();
+        DiskLimits disk = DiskLimits.of(data);
+        long spaceBytes = history.spaceBytes(stat, disk);
+        indexing.segmentsEnded(newest(stat).firstIndex() - 1);
+        closedBytes = stat.diskBytes() - newest(stat).diskBytes();
+        bytesMax = Math.max(history.bytesMax(spaceBytes), Math.min(bytesMax, closedBytes));
+        long nowMillis = steadyClock.isSteadyFor(history.steadyTime()) ? clock.millis() : 0;
+        long wanted = history.firstIndexToKeep(stat, nowMillis, spaceBytes);
+        long wantedWithSpace = history.firstIndexToKeep(stat, nowMillis, Long.MAX_VALUE);
+        long unneeded = Math.min(wanted, materializer.flushedIndex() + 1);
+        isDropPending = unneeded < wanted;
+        long before = journal.firstIndex();
+        long first = journal.firstIndexAfterDrop(unneeded);
+        boolean isRead = first <= before && hasUnneeded(stat, unneeded);
+        Optional<String> reader = isRead ? readerProcess() : Optional.empty();
+        isBlocked = reader.isPresent();
+        if (isRead) {
+            warn(
+                    reader.map(Retention::remedy)
+                            .orElse("they are read, for example by an open page of this node"));
+        }
+        if (first <= before) {
+            return false;
+        }
+        advanceBase(first - 1);
+        // A base never lies within a transfer, so it may end before the requested index.
+        long reached = DatabasePosition.indexOf(base);
+        long drop = Math.min(first, journal.firstIndexAfterDrop(reached + 1));
+        if (drop <= before) {
+            return false;
+        }
+        if (drop > wantedWithSpace && disk.freeBytes() < disk.reserveBytes()) {
+            noteLoss(drop, disk.freeBytes());
+        }
+        journal.dropBefore(neededFrom.applyAsLong(drop));
+        indexing.drop(reached);
+        // In a cluster, another thread drops them later, once no other node needs them.
+        if (journal.firstIndex() <= before) {
+            return false;
+        }
+        warned = "";
+        LOG.info("entries {} to {} of the journal are deleted", before, journal.firstIndex() - 1);
+        return true;
+    }
+
+    private void noteLoss(long firstIndex, long freeBytes) {
+        if (loss == null || loss.firstIndex() != firstIndex) {
+            loss = new Loss(clock.instant(), firstIndex, freeBytes);
+            LOG.warn(loss());
+        }
+    }
+
+    /** When history was last deleted for lack of space; empty a day after that. Any thread. */
+    public String loss() {
+        Loss last = loss;
+        if (last == null || clock.instant().isAfter(last.time().plus(LOSS_REPORTED))) {
+            return "";
+        }
+        return "the history before entry %d was deleted at %s, as only %d MiB of the disk were free: make room there"
+                .formatted(
+                        last.firstIndex(),
+                        last.time().truncatedTo(ChronoUnit.SECONDS),
+                        last.freeBytes() >> 20);
+    }
+
+    private static JournalStat.SegmentStat newest(JournalStat stat) {
+        return stat.segments().get(stat.segments().size() - 1);
+    }
+
+    /**
+     * Frees the view, which can be built again, and if that is not enough, all ended segments.
+     * Returns whether there is more space.
+     */
+    private boolean giveUpHistory() throws IOException {
+        isDropPending = false;
+        isBlocked = false;
+        DerivedDatabase.discard(data.view());
+        DiskLimits disk = DiskLimits.of(data);
+        if (!disk.isFull()) {
+            return true;
+        }
+        JournalStat stat = journal.stat();
+        if (stat.segments().size() == 1) {
+            if (stat.diskBytes() > Math.max(ENDED_BYTES_MIN, disk.freeBytes() / 2)) {
+                journal.endSegment();
+            }
+            return false;
+        }
+        isDropPending = true;
+        long first = storeUpTo(newest(stat).firstIndex() - 1) + 1;
+        noteLoss(first, disk.freeBytes());
+        long wanted = Math.min(first, newest(stat).firstIndex());
+        long released =
+                Polling.until(
+                        RELEASED_WITHIN,
+                        () -> neededFrom.applyAsLong(wanted),
+                        index -> index >= wanted);
+        journal.discardBefore(released);
+        indexing.drop(first - 1);
+        return journal.stat().diskBytes() < stat.diskBytes();
+    }
+
+    /**
+     * Stores the state after an entry, or a later one, outside the journal. Returns the last entry
+     * that it holds, which is an earlier one if the database cannot be written.
+     */
+    private long storeUpTo(long index) throws IOException {
+        materializer.baseLock().lock();
+        try {
+            if (hasBaseAt(index) || tryToRenewBase()) {
+                return DatabasePosition.indexOf(base);
+            }
+            // The database alone holds the state until there is space for a base again.
+            isBaseGivenUp = true;
+            DiskSpace.reclaim(base);
+            tryToWrite(materializer::flush);
+            return materializer.store().sync();
+        } finally {
+            materializer.baseLock().unlock();
+        }
+    }
+
+    private boolean hasBaseAt(long index) {
+        try {
+            return DatabasePosition.of(base)
+                    .filter(found -> found.follows(journal.id()) && found.appliedIndex() >= index)
+                    .isPresent();
+        } catch (StoreException unreadable) {
+            return false; // it is replaced next
+        }
+    }
+
+    /** Makes the present state the base; false if the disk has no space for it. */
+    private boolean tryToRenewBase() throws IOException {
+        materializer.baseLock().lock();
+        try {
+            return DiskLimits.of(data).hasSpaceForBase()
+                    && tryToWrite(() -> materializer.copyTo(base));
+        } finally {
+            materializer.baseLock().unlock();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Write {
+        void run() throws IOException;
+    }
+
+    /** Returns false if the disk is full. */
+    private static boolean tryToWrite(Write write) throws IOException {
+        try {
+            write.run();
+            return true;
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.FULL) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Whether the oldest segment could be deleted if there were no readers. */
+    private static boolean hasUnneeded(JournalStat stat, long unneeded) {
+        // Segments without valid entries may be there, too, such as those from before a join.
+        return stat.segments().stream()
+                .mapToLong(JournalStat.SegmentStat::firstIndex)
+                .anyMatch(first -> first > stat.firstIndex() && first <= unneeded);
+    }
+
+    /**
+     * Whether the journal grows past its limit while old segments are being dropped. A journal that
+     * was above its limit before, as after the limit was lowered, shrinks gradually.
+     */
+    private boolean isPastLimit() {
+        return closedBytes + begunSegments.get() * history.segmentBytes() > bytesMax;
+    }
+
+    /** Ends a replay that took too long. */
+    private static final class ReplayInterruptedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Ends a replay that takes too long. It uses half of one processor at most. */
+    private void requireTime() {
+        replayedCount++;
+        if (replayedCount % REPLAY_PART_ENTRIES == 0 && !hasSegmentBegun()) {
+            task.rest(System.nanoTime() - replayPartNanos);
+            replayPartNanos = System.nanoTime();
+        }
+        if (mustYield() || isPastLimit()) {
+            throw new ReplayInterruptedException();
+        }
+    }
+
+    /** Whether another thread waits: for the end of this one, for space, or to replace the base. */
+    private boolean mustYield() {
+        return task.isStopped() || isSpaceAwaited() || materializer.baseLock().hasQueuedThreads();
+    }
+
+    private boolean hasSegmentBegun() {
+        return begunSegments.get() > 0;
+    }
+
+    private void advanceBase(long toIndex) throws IOException {
+        materializer.baseLock().lock();
+        try {
+            if (!hasBaseAt(toIndex)) {
+                replayPartNanos = System.nanoTime();
+                DatabaseRebuild.run(
+                        base, base, journal, journal.id(), toIndex, (done, all) -> requireTime());
+            }
+        } catch (ReplayInterruptedException e) {
+            if (!mustYield()) { // otherwise a later run continues
+                beginAnew("the journal grows faster than it is read");
+            }
+        } catch (JournalException e) {
+            if (e.reason() != JournalException.Reason.DAMAGED) {
+                throw e;
+            }
+            beginAnew(e.getMessage());
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.DAMAGED
+                    && e.reason() != StoreException.Reason.MISMATCH) {
+                throw e;
+            }
+            beginAnew(e.getMessage());
+        } finally {
+            materializer.baseLock().unlock();
+        }
+    }
+
+    /** Makes the present state the base, which has all entries that are about to be dropped. */
+    private void beginAnew(String reason) throws IOException {
+        LOG.warn(
+                "{}: cannot advance base.db to entry {} ({}); the history now starts there",
+                base,
+                materializer.flushedIndex() + 1,
+                reason);
+        materializer.copyTo(base);
+    }
+
+    /** Does the most urgent work, and returns how long to rest. */
+    private long maintain() {
+        long requests = spaceRequests.get();
+        boolean isMore = false;
+        try {
+            if (hasSegmentBegun() && !isSpaceAwaited()) {
+                // A full disk frees only segments that the database holds, and may be too full
+                // to write it then.
+                tryToWrite(materializer::flush);
+            }
+            isMore = drop();
+        } catch (IOException | RuntimeException e) {
+            if (!task.isStopped()) {
+                warn(FailureText.of(e));
+            }
+        }
+        servedRequests = requests;
+        long startNanos = System.nanoTime();
+        if (advanceIndex()) {
+            // Works half of the time at most, to leave the processor to others.
+            return System.nanoTime() - startNanos;
+        }
+        if (isMore || (isQuiet && compress())) {
+            return 0;
+        }
+        long restNanos = isQuiet ? RECHECK_NANOS : QUIET_NANOS;
+        isQuiet = !hasSegmentBegun();
+        return isDropPending ? SOON_NANOS : restNanos;
+    }
+
+    /** Makes a part of the history's index if one is due; returns whether another may be. */
+    private boolean advanceIndex() {
+        long last = materializer.tree().appliedIndex();
+        try {
+            if (!indexing.isDue(last)
+                    || isSpaceAwaited()
+                    || DiskLimits.of(data).derivedBytesMax() == 0) {
+                return false;
+            }
+            return indexing.advance(journal.snapshot(last), journal.id());
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("the index of the history was not brought on", e);
+            return false;
+        }
+    }
+
+    /** Compresses one ended segment. Returns whether there is more to do at once. */
+    boolean compress() {
+        try {
+            return journal.compressNext(this::restAsLong) || hasSegmentBegun();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("a segment of the journal was not compressed", e);
+            return false;
+        }
+    }
+
+    private boolean restAsLong(long workedNanos) {
+        task.rest(workedNanos);
+        return !task.isStopped() && !hasSegmentBegun() && !isSpaceAwaited();
+    }
+
+    private void warn(String reason) {
+        if (!reason.equals(warned)) {
+            warned = reason;
+            LOG.warn(
+                    "old entries of the journal cannot be deleted, so it may exceed --history; it is tried again each minute: {}",
+                    reason);
+        }
+    }
+
+    private static String remedy(String process) {
+        return "process %s reads them; end it, or unmount the past state that 'jpmxcfs status' lists for it"
+                .formatted(process);
+    }
+
+    private Optional<String> readerProcess() {
+        return DataDirLock.holder(readersLock, "POSIX");
+    }
+
+    /** Which process keeps old entries, and what to do about it; empty for none. Any thread. */
+    public String trouble() {
+        // The process may have ended since the last attempt.
+        return isBlocked ? readerProcess().map(Retention::remedy).orElse("") : "";
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+
+    /** Knows for how long the machine's clock was not set: before, it may be years wrong. */
+    private static final class SteadyClock {
+        private static final long STEP_MILLIS_MIN = TimeUnit.MINUTES.toMillis(1);
+
+        private final InstantSource clock;
+        private final LongSupplier nanoTime;
+        private long sinceNanos;
+        private long aheadMillis; // of the monotonic clock, which cannot be set
+
+        SteadyClock(InstantSource clock, LongSupplier nanoTime) {
+            this.clock = clock;
+            this.nanoTime = nanoTime;
+            begin();
+        }
+
+        private void begin() {
+            sinceNanos = nanoTime.getAsLong();
+            aheadMillis = clock.millis() - TimeUnit.NANOSECONDS.toMillis(sinceNanos);
+        }
+
+        /** Whether it has not been set for this long, as far as the calls of this method show. */
+        boolean isSteadyFor(Duration time) {
+            long now = nanoTime.getAsLong();
+            long ahead = clock.millis() - TimeUnit.NANOSECONDS.toMillis(now);
+            if (Math.abs(ahead - aheadMillis) >= STEP_MILLIS_MIN) {
+                begin();
+            }
+            return nanoTime.getAsLong() - sinceNanos >= time.toNanos();
+        }
+    }
+}

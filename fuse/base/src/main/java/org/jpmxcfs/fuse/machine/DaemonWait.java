@@ -1,0 +1,129 @@
+package org.jpmxcfs.fuse.machine;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.transport.ipc.RunningProcess;
+
+/**
+ * Waits for the answer of a daemon, and tells a slow daemon from a hung one.
+ *
+ * <p>When the usual time has passed, the kernel shows what the daemon's threads do. While one of
+ * them runs, waits for a processor or waits for a disk, the daemon is slow, and the wait goes on.
+ * If all sleep or are stopped, no answer is being worked on.
+ */
+public final class DaemonWait {
+    /** How much longer than usual a slow daemon is awaited. */
+    public static final Duration EXTENSION = Duration.ofSeconds(30);
+
+    private static final Duration SAMPLE_PERIOD = Duration.ofMillis(100);
+
+    /** A daemon is hung if it was busy in fewer than half of so many samples. */
+    private static final int SAMPLE_COUNT = 10;
+
+    private DaemonWait() {}
+
+    /** The daemon has not answered in time, but is at work. Ending it would be wrong. */
+    public static final class SlowException extends SocketTimeoutException {
+        private static final long serialVersionUID = 1L;
+
+        private SlowException(int pid, Duration waited) {
+            super(
+                    "does not answer within %d s, but process %d is at work; check the load and the disks of this machine, and try again"
+                            .formatted(waited.toSeconds(), pid));
+        }
+    }
+
+    /** The daemon has not answered in time, and does nothing. */
+    public static final class HungException extends SocketTimeoutException {
+        private static final long serialVersionUID = 1L;
+
+        private HungException(int pid, Duration waited) {
+            super(
+                    "does not answer within %d s, and process %d is idle or stopped"
+                            .formatted(waited.toSeconds(), pid));
+        }
+    }
+
+    /** A call that only the daemon's answer ends. */
+    @FunctionalInterface
+    public interface Call<T> {
+        T run() throws IOException;
+    }
+
+    /**
+     * Makes a call in a thread of its own, which is left behind if there is no answer.
+     *
+     * @param socket at which the daemon listens
+     * @throws SlowException if the daemon is still busy after the {@link #EXTENSION}
+     * @throws HungException if it is not busy
+     * @throws SocketTimeoutException if its process cannot be found
+     */
+    public static <T> T call(Path socket, Duration usual, Call<T> call) throws IOException {
+        return call(socket, usual, EXTENSION, call);
+    }
+
+    static <T> T call(Path socket, Duration usual, Duration extension, Call<T> call)
+            throws IOException {
+        FutureTask<T> answer = new FutureTask<>(call::run);
+        DaemonThreads.create("daemon-call", answer).start();
+        try {
+            if (!awaitDone(answer, usual)) {
+                awaitWhileBusy(answer, socket, usual, extension);
+            }
+            return answer.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            throw failed.getCause() instanceof IOException known
+                    ? known
+                    : new IOException(failed.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    private static void awaitWhileBusy(
+            FutureTask<?> answer, Path socket, Duration usual, Duration extension)
+            throws SocketTimeoutException, InterruptedException, ExecutionException {
+        long startNanos = System.nanoTime();
+        OptionalInt pid = Libc.listenerOf(socket);
+        do {
+            int busyCount = 0;
+            for (int i = 0; i < SAMPLE_COUNT; i++) {
+                if (awaitDone(answer, SAMPLE_PERIOD)) {
+                    return;
+                }
+                busyCount += pid.isPresent() && RunningProcess.isBusy(pid.getAsInt()) ? 1 : 0;
+            }
+            if (pid.isEmpty()) {
+                throw new SocketTimeoutException("no answer within " + usual.toSeconds() + " s");
+            }
+            if (busyCount < SAMPLE_COUNT / 2) {
+                throw new HungException(pid.getAsInt(), usual);
+            }
+        } while (System.nanoTime() - startNanos < extension.toNanos());
+        throw new SlowException(pid.getAsInt(), usual.plus(extension));
+    }
+
+    private static boolean awaitDone(FutureTask<?> answer, Duration limit)
+            throws InterruptedException, ExecutionException {
+        try {
+            answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException late) {
+            return false;
+        }
+    }
+}

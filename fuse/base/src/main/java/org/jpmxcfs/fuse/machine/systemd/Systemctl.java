@@ -1,0 +1,83 @@
+package org.jpmxcfs.fuse.machine.systemd;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jpmxcfs.fuse.machine.ProgramRun;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.UserException;
+
+/** The program systemctl(1), for one system. */
+public record Systemctl(Path root) {
+    private static final Path ROOT = Path.of("/");
+    private static final Path RUNNING = Path.of("/run/systemd/system");
+
+    // HA waits for its workers, such as a migration, without a limit.
+    private static final long STOP_SECONDS_MAX = 3_600;
+    private static final long START_SECONDS_MAX = 400; // a stop and a start of the units
+
+    /** Whether systemd runs this system, so that services can be started now. */
+    public boolean isRunning() {
+        return root.equals(ROOT) && Files.isDirectory(RUNNING);
+    }
+
+    /** Whether a unit runs, starts or stops. */
+    public boolean isRunning(String unit) throws IOException {
+        return isRunning()
+                && !List.of("inactive", "failed")
+                        .contains(run("show", "--property=ActiveState", "--value", unit).text());
+    }
+
+    /** Runs one command; it gets 120 s, a start as long as the units allow, and a stop an hour. */
+    public ProgramRun run(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of("systemctl"));
+        if (!root.equals(ROOT)) {
+            command.add("--root=" + root);
+        }
+        command.addAll(List.of(arguments));
+        return switch (arguments[0]) {
+            case "stop" -> ProgramRun.of(command, STOP_SECONDS_MAX);
+            case "start", "restart" -> ProgramRun.of(command, START_SECONDS_MAX);
+            default -> ProgramRun.of(command);
+        };
+    }
+
+    /** Runs one command, which must succeed. */
+    public void require(String... arguments) throws UserException {
+        String command = "systemctl " + String.join(" ", arguments);
+        ProgramRun said;
+        try {
+            said = run(arguments);
+        } catch (IOException failed) {
+            throw new UserException(
+                    command + " failed: " + FailureText.of(failed) + "; is systemd installed?",
+                    failed);
+        }
+        if (said.status() != 0) {
+            String reason = said.text().lines().findFirst().orElse("status " + said.status());
+            throw new UserException(command + " failed: " + reason);
+        }
+    }
+
+    /** Stops a unit if it runs; it need not exist. */
+    public void stop(String unit) throws IOException {
+        if (isRunning(unit)) {
+            require("stop", unit);
+        }
+    }
+
+    /** Lets a unit start with the system; its file may be new. */
+    public void enable(String unit) throws UserException {
+        reload();
+        require("enable", unit);
+    }
+
+    /** Lets systemd read the unit files again, if it runs. */
+    public void reload() throws UserException {
+        if (isRunning()) {
+            require("daemon-reload");
+        }
+    }
+}

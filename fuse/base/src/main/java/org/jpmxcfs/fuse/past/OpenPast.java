@@ -1,0 +1,153 @@
+package org.jpmxcfs.fuse.past;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.transport.raft.node.MarkFile;
+
+/**
+ * The open history of a data directory. The daemon may be running, in this process or another one.
+ * Everything that exists at the opening remains available until this is closed, even if the daemon
+ * drops old entries meanwhile. One thread.
+ */
+public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements AutoCloseable {
+    private static final Duration RECORDED_WITHIN = Duration.ofSeconds(1);
+
+    @FunctionalInterface
+    public interface Query<T> {
+        T of(OpenPast past) throws IOException;
+    }
+
+    /** Opens the history up to the present. */
+    public static OpenPast of(DataDirectory data) throws IOException {
+        return of(data, journal -> finalEntries(journal, data));
+    }
+
+    /** Opens the history inside a daemon, which knows exactly which entries are final. */
+    public static OpenPast upTo(DataDirectory data, long last) throws IOException {
+        return of(data, journal -> journal.snapshot(last));
+    }
+
+    /** Opens the history so that replayers continue with entries that the daemon appends. */
+    public static OpenPast following(DataDirectory data) throws IOException {
+        return of(data, journal -> journal);
+    }
+
+    @FunctionalInterface
+    private interface Choice {
+        EntrySource of(ReadOnlyJournal journal) throws IOException;
+    }
+
+    // The journal first: it then keeps its entries, and the base can only become newer.
+    private static OpenPast of(DataDirectory data, Choice choice) throws IOException {
+        ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal());
+        try {
+            Path index = HistoryIndex.in(data.journal());
+            HistoryIndex.newest(index, journal.id(), journal::searchEndFrom);
+            EntrySource entries = choice.of(journal);
+            return new OpenPast(journal, Timeline.open(entries, journal.id(), data.base(), index));
+        } catch (IOException | RuntimeException e) {
+            journal.close();
+            throw e;
+        }
+    }
+
+    /**
+     * The entries of a journal that are final. The journal of a cluster member may end with entries
+     * that no majority has confirmed; they may still be replaced, so they are not part of the
+     * history. A member records ten times a second how far the final ones reach. This waits for
+     * that, so that a change which the mount has answered is in the history.
+     */
+    public static EntrySource finalEntries(ReadOnlyJournal journal, DataDirectory data)
+            throws IOException {
+        if (!(NodeState.of(data) instanceof NodeState.Member member) || member.hasServedAlone()) {
+            return journal.snapshot();
+        }
+        // Before the first record, all entries that the node brought into the cluster or received
+        // from it are final.
+        long brought = MarkFile.open(data.mark()).mark().index();
+        long last = journal.lastIndex();
+        Polling.await(RECORDED_WITHIN, () -> last <= Math.max(brought, journal.committedIndex()));
+        return journal.snapshot(Math.max(brought, journal.committedIndex()));
+    }
+
+    public PastState at(Moment moment, ProgressListener progress) throws IOException {
+        return at(moment.index(timeline), progress);
+    }
+
+    public PastState at(long index, ProgressListener progress) throws IOException {
+        return new PastState(timeline, timeline.at(index, progress));
+    }
+
+    /** All changes of a file, including its former names, or below a directory. */
+    public List<PathChange> changesOf(String path) throws IOException {
+        return history(ProgressListener.NONE).changesOf(path, Long.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** See {@link Timeline#history}. */
+    public LiveHistory history(ProgressListener progress) throws IOException {
+        return timeline.history(progress);
+    }
+
+    /** Whether the newest change was made on a node without a cluster. */
+    public boolean isAlone() throws IOException {
+        long last = journal.lastIndex();
+        return last >= journal.firstIndex() && journal.entry(last, null).origin() == 0;
+    }
+
+    /**
+     * The last entry of a written state, and the files whose content was removed from the history.
+     */
+    public record Copied(long index, List<String> leftOut) {
+        public void requireWhole() throws UserException {
+            if (!leftOut.isEmpty()) {
+                throw new UserException(
+                        "not written, because their contents were removed from the history: "
+                                + leftOut.stream()
+                                        .sorted()
+                                        .map(Printable::path)
+                                        .collect(Collectors.joining(", ")));
+            }
+        }
+    }
+
+    /** Writes what was at a path to a directory that is empty or missing, under the same path. */
+    public Copied exportTo(Path directory, String path, Moment moment, ProgressListener progress)
+            throws IOException {
+        long index = moment.index(timeline);
+        PastState.requireEmpty(directory);
+        try (PastState then = at(index, progress)) {
+            return new Copied(index, then.exportTo(directory, path));
+        }
+    }
+
+    /**
+     * Writes a past state to a database that jpmxcfs and pmxcfs can start from; returns its last
+     * entry.
+     */
+    public long writeTo(Path database, Moment moment, ProgressListener progress)
+            throws IOException {
+        return timeline.writeTo(database, moment.index(timeline), journal.id(), progress);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (journal) {
+            timeline.close();
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package org.jpmxcfs.fuse.data;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.tree.StateCut;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.local.LocalSequencer;
+
+/** Journal and database of a node, opened as a start does, without a mount. */
+public final class StoredNode implements AutoCloseable {
+    /** Small segments, so that a few hundred entries fill several. */
+    static final StorageSettings SETTINGS =
+            new StorageSettings(
+                    Durability.BATCH,
+                    new History(Duration.ofDays(1), 1 << 20),
+                    Duration.ofSeconds(5),
+                    Duration.ofMillis(200));
+
+    private static final int FILE_BYTES = 600;
+
+    /** What the start has told of. */
+    final List<String> repairs = new ArrayList<>();
+
+    final Path dataDir;
+    public final ChronicleJournal journal;
+    public final Materializer materializer;
+    private final LocalSequencer sequencer;
+    private final AutoCloseable afterwards;
+
+    private StoredNode(Path dataDir, String bootId, StorageSettings settings) throws IOException {
+        this.dataDir = dataDir;
+        Recovery.Opened opened =
+                new Recovery(
+                                new DataDirectory(dataDir),
+                                settings,
+                                bootId,
+                                InstantSource.system(),
+                                repairs::add)
+                        .open(Optional.empty());
+        afterwards = opened.afterwards();
+        journal = opened.journal();
+        materializer = opened.materializer();
+        sequencer =
+                new LocalSequencer(
+                        journal, materializer::apply, Durability.BATCH, request -> request);
+    }
+
+    public static StoredNode open(Path dataDir) throws IOException {
+        return open(dataDir, "boot-1");
+    }
+
+    public static StoredNode open(Path dataDir, String bootId) throws IOException {
+        return new StoredNode(Files.createDirectories(dataDir), bootId, SETTINGS);
+    }
+
+    /** A node that does not write its database while changes go on. */
+    static StoredNode withoutTimedFlush(Path dataDir) throws IOException {
+        StorageSettings settings =
+                new StorageSettings(
+                        SETTINGS.durability(),
+                        SETTINGS.history(),
+                        SETTINGS.syncWindow(),
+                        Duration.ofDays(1));
+        return new StoredNode(dataDir, "boot-1", settings);
+    }
+
+    /** Writes this many files, each by two entries. */
+    void write(String name, int files) {
+        for (int i = 0; i < files; i++) {
+            Location at = Location.of(name + "-" + i);
+            submit(new Mutation.Create(at));
+            byte[] content = (name + i).repeat(FILE_BYTES).getBytes(StandardCharsets.US_ASCII);
+            submit(new Mutation.Write(at, 0, java.util.Arrays.copyOf(content, FILE_BYTES)));
+        }
+    }
+
+    public void create(String path) {
+        submit(new Mutation.Create(Location.of(path)));
+    }
+
+    public void makeDirectory(String path) {
+        submit(new Mutation.MakeDirectory(Location.of(path)));
+    }
+
+    /** Makes a file with this content, or gives it to one that is there. */
+    public void write(String path, String text) {
+        Location at = Location.of(path);
+        if (materializer.tree().find(at) == null) {
+            submit(new Mutation.Create(at));
+        }
+        submit(new Mutation.Truncate(at, 0));
+        submit(new Mutation.Write(at, 0, text.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    public void delete(String path) {
+        submit(new Mutation.Delete(Location.of(path)));
+    }
+
+    /** Its files, as a part of the daemon reaches them. */
+    public SharedFiles files() {
+        return new SequencedFiles(materializer::tree, sequencer);
+    }
+
+    /** The same for a process with this author. */
+    public SharedFiles filesBy(Author by) {
+        return new SequencedFiles(materializer::tree, sequencer).by(by);
+    }
+
+    /** Index of the newest entry. */
+    public long lastIndex() {
+        return journal.lastIndex();
+    }
+
+    /** Its data directory. */
+    public DataDirectory data() {
+        return new DataDirectory(dataDir);
+    }
+
+    public void submit(Mutation mutation) {
+        Outcome outcome = sequencer.submit(mutation);
+        if (!outcome.isDone()) {
+            throw new AssertionError(mutation + " was refused: " + outcome);
+        }
+    }
+
+    /** What the tree holds, as one word. */
+    String digest() {
+        return HexFormat.of().formatHex(StateCut.digestOf(materializer.tree()));
+    }
+
+    /** The text of a file. */
+    String read(String path) {
+        return read(materializer.tree(), path);
+    }
+
+    static String read(Tree tree, String path) {
+        byte[] bytes = tree.content(tree.find(path).inode()).toBytes();
+        return new String(bytes, StandardCharsets.US_ASCII);
+    }
+
+    /** What the death of the process at this moment would leave on the disk. */
+    void copyTo(Path target) throws IOException {
+        try (Stream<Path> files = Files.walk(dataDir)) {
+            for (Path file : files.toList()) {
+                String name = file.getFileName().toString();
+                Path copy = target.resolve(dataDir.relativize(file).toString());
+                if (Files.isDirectory(file)) {
+                    Files.createDirectories(copy);
+                } else if (!name.endsWith("-shm")) {
+                    Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+                }
+            }
+        }
+    }
+
+    /** Runs a statement on a database, as an administrator may do. */
+    static void sql(Path database, String statement) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database);
+                Statement run = connection.createStatement()) {
+            run.execute(statement);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        sequencer.close();
+        try (journal) {
+            materializer.close();
+        }
+        try {
+            afterwards.close();
+        } catch (Exception e) {
+            throw new IOException(e);
+        }
+    }
+}

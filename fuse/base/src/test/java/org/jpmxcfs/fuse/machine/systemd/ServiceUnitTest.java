@@ -1,0 +1,128 @@
+package org.jpmxcfs.fuse.machine.systemd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ServiceUnitTest {
+    @TempDir private Path root;
+
+    @Test
+    void shouldStartTheProgramWhateverItsPlaceIsCalled() throws IOException {
+        String text = ServiceUnit.text(ServiceUnit.NAME, Path.of("/opt/100% \"mine\"/jpmxcfs"));
+
+        String start =
+                "ExecStart=\"/opt/100%% \\\"mine\\\"/jpmxcfs\" mount /etc/pve --foreground"
+                        + " --move-stray $JPMXCFS_OPTIONS";
+        assertTrue(text.lines().anyMatch(start::equals), text);
+    }
+
+    /** Corosync does not start without the file that a start of the daemon writes. */
+    @Test
+    void shouldBringCorosyncUpBehindItself() throws IOException {
+        List<String> lines =
+                ServiceUnit.text(ServiceUnit.NAME, Path.of("/usr/bin/jpmxcfs")).lines().toList();
+
+        assertEquals(List.of("Wants", "Before"), settingsWith("corosync.service", lines));
+    }
+
+    private static List<String> settingsWith(String unit, List<String> lines) {
+        return lines.stream()
+                .filter(line -> List.of(line.split("[= ]")).contains(unit))
+                .map(line -> line.substring(0, line.indexOf('=')))
+                .toList();
+    }
+
+    @Test
+    void shouldStartACopyOfItsOwnThatABuildLeavesAlone() throws IOException {
+        // given
+        Path built = application("first");
+        ServiceUnit unit = new ServiceUnit(root, ServiceUnit.NAME);
+        assertEquals(Optional.empty(), unit.file());
+
+        // when
+        Path program = unit.write(built, built.resolve("launcher"));
+        Files.writeString(built.resolve("jpmxcfs.jar"), "second");
+
+        // then
+        Path copy = root.resolve("usr/local/lib/jpmxcfs");
+        assertEquals(copy.resolve("bin/jpmxcfs"), program);
+        assertEquals("first", Files.readString(copy.resolve("jpmxcfs.jar")));
+        assertEquals("first", Files.readString(copy.resolve("version")));
+        Path file = root.resolve("etc/systemd/system/jpmxcfs.service");
+        assertEquals(Optional.of(file), unit.file());
+        assertTrue(Files.readString(file).contains("ExecStart=\"" + program + "\" mount"));
+        Path guard = copy.resolve("bin/jpmxcfs-guard.sh");
+        Path guardUnit = file.resolveSibling(ServiceUnit.GUARD);
+        assertTrue(Files.exists(guard));
+        assertTrue(Files.readString(guardUnit).contains("bash \"" + guard + "\" /etc/pve"));
+
+        // and
+        unit.write(built, built.resolve("launcher"));
+        assertEquals("second", Files.readString(copy.resolve("jpmxcfs.jar")));
+        unit.write(copy, program);
+        assertEquals("second", Files.readString(copy.resolve("jpmxcfs.jar")));
+        unit.delete();
+        assertEquals(Optional.empty(), unit.file());
+        assertTrue(Files.notExists(copy));
+        assertTrue(Files.notExists(guardUnit));
+    }
+
+    @Test
+    void shouldReplaceOnlyTheOptionsInTheFileOfDefaults() throws IOException {
+        ServiceUnit unit = new ServiceUnit(root, ServiceUnit.NAME);
+        Path defaults = root.resolve("etc/default/jpmxcfs");
+        Files.createDirectories(defaults.getParent());
+        Files.writeString(
+                defaults, "# f\u00fcr\nJAVA_HOME=/opt/java\n", StandardCharsets.ISO_8859_1);
+        Files.setPosixFilePermissions(defaults, PosixFilePermissions.fromString("rw-------"));
+
+        assertEquals("", unit.options());
+        unit.setOptions("--metrics=9100");
+        unit.setOptions("--metrics=9101 --debug");
+
+        assertEquals(
+                "# f\u00fcr\nJAVA_HOME=/opt/java\nJPMXCFS_OPTIONS=\"--metrics=9101 --debug\"\n",
+                Files.readString(defaults, StandardCharsets.ISO_8859_1));
+        assertEquals("--metrics=9101 --debug", unit.options());
+        assertEquals(
+                "rw-------",
+                PosixFilePermissions.toString(Files.getPosixFilePermissions(defaults)));
+    }
+
+    @Test
+    void shouldUseTheUnitOfThePackage() throws IOException {
+        Path packaged = root.resolve("usr/lib/systemd/system/jpmxcfs.service");
+        Files.createDirectories(packaged.getParent());
+        Files.writeString(packaged, "[Unit]\n");
+        ServiceUnit unit = new ServiceUnit(root, ServiceUnit.NAME);
+
+        Path share = Path.of("/usr/share/jpmxcfs");
+        unit.write(share, share.resolve("bin/jpmxcfs"));
+
+        assertEquals(Optional.of(packaged), unit.file());
+        unit.delete();
+        assertEquals(Optional.of(packaged), unit.file());
+    }
+
+    private Path application(String jar) throws IOException {
+        Path built = Files.createDirectories(root.resolve("built"));
+        Files.createDirectories(built.resolve("lib"));
+        Files.createDirectories(built.resolve("native/x86_64"));
+        Files.writeString(built.resolve("jpmxcfs.jar"), jar);
+        Files.writeString(built.resolve("build-id"), jar);
+        Files.writeString(built.resolve("version"), jar);
+        Files.writeString(built.resolve("launcher"), "#!/bin/sh");
+        Files.writeString(built.resolve("jpmxcfs-guard.sh"), "");
+        return built;
+    }
+}

@@ -1,0 +1,105 @@
+package org.jpmxcfs.fuse.testing;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jpmxcfs.transport.ipc.RunningProcess;
+import org.junit.jupiter.api.Assumptions;
+
+/**
+ * Directories below fuse/target/it in which tests mount. What an earlier run that was interrupted
+ * left mounted or running there is taken away before the directory is used again.
+ */
+public final class Workplace {
+    private static final Path ROOT = Checkout.FUSE.resolve("target/it");
+    private static final Path MOUNTS = Path.of("/proc/self/mounts");
+
+    private Workplace() {}
+
+    /**
+     * An empty directory. Where nothing can be mounted the test is skipped, but fails in continuous
+     * integration.
+     */
+    public static Path fresh(Class<?> test) throws IOException {
+        requireMounting();
+        // With the name of the outer class: more than one test has a SecondNode.
+        String name = test.getName().substring(test.getPackageName().length() + 1);
+        Path directory = ROOT.resolve(name.replace('$', '.'));
+        clear(directory);
+        deleteTree(directory);
+        return Files.createDirectories(directory);
+    }
+
+    /** Removes all that is in a directory. */
+    public static void empty(Path directory) throws IOException {
+        deleteTree(directory);
+        Files.createDirectory(directory);
+    }
+
+    /** Ends every daemon that works below this directory and takes its mount away. */
+    public static void clear(Path directory) throws IOException {
+        List<ProcessHandle> daemons =
+                ProcessHandle.allProcesses().filter(p -> worksBelow(p, directory)).toList();
+        daemons.forEach(ProcessHandle::destroyForcibly);
+        for (ProcessHandle daemon : daemons) {
+            awaitEnd(daemon);
+        }
+        for (Path mount : mounts()) {
+            if (mount.startsWith(directory)) {
+                CommandRun.of("umount", "--lazy", mount.toString());
+            }
+        }
+    }
+
+    /** Where something is mounted now. */
+    public static List<Path> mounts() throws IOException {
+        return Files.readAllLines(MOUNTS, StandardCharsets.ISO_8859_1).stream()
+                .map(line -> Path.of(line.split(" ")[1]))
+                .toList();
+    }
+
+    /** Waits until nothing of a process runs any more. */
+    public static void awaitEnd(ProcessHandle process) {
+        Until.holds(
+                "end of process " + process.pid(), () -> !RunningProcess.isThere(process.pid()));
+    }
+
+    private static boolean worksBelow(ProcessHandle process, Path directory) {
+        String command = process.info().commandLine().orElse("");
+        return command.contains("jpmxcfs.jar") && command.contains(directory + "/");
+    }
+
+    private static void requireMounting() {
+        boolean isRoot = System.getProperty("user.name").equals("root");
+        if (isRoot && Files.isWritable(Path.of("/dev/fuse"))) {
+            return;
+        }
+        skip("tests that mount need root and /dev/fuse");
+    }
+
+    /** Ends a test that cannot run on this machine; in continuous integration it fails. */
+    public static void skip(String why) {
+        if ("true".equals(System.getenv("CI"))) {
+            fail(why);
+        }
+        System.out.println("not run: " + why);
+        Assumptions.abort(why);
+    }
+
+    private static void deleteTree(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package org.jpmxcfs.fuse.cluster.adoption;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.NodeRecord;
+import org.jpmxcfs.fuse.data.NodeRecord.Adoption;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.SqlDump;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * The tree that a node had before it joined its cluster.
+ *
+ * @param place where it is stored, for people
+ * @param source is open as long as the tree is used
+ */
+public record FormerTree(Tree tree, String place, Closeable source) implements AutoCloseable {
+    private static final String PUT_ASIDE = "before-join";
+    private static final String DUMP = ".sql.gz";
+
+    /** Where a join puts the present tree and history aside, as a data directory of its own. */
+    public static Path newDirectory(DataDirectory data, Instant now) {
+        return DatedCopy.nameOf(data.path().resolve(PUT_ASIDE), now);
+    }
+
+    /**
+     * A node that joins a cluster, with its tree and history, if any, put aside.
+     *
+     * @param directory from {@link #newDirectory}
+     * @param hasGuests whether the cluster gets the guests of this tree
+     */
+    public static NodeRecord putAside(
+            DataDirectory data,
+            NodeRecord node,
+            Path directory,
+            boolean hasGuests,
+            Map<Long, Long> renumbering) {
+        boolean hasTree = data.treeFiles().stream().anyMatch(Files::exists);
+        String name = directory.getFileName().toString();
+        return node.movingTree(data, directory)
+                .withAdoption(hasTree ? new Adoption(name, hasGuests, renumbering) : null);
+    }
+
+    /** The directories that were put aside, the newest first. */
+    public static List<Path> putAsideIn(DataDirectory data) throws IOException {
+        return newestFirst(data.path(), name -> name.startsWith(PUT_ASIDE + ".")).stream()
+                .filter(file -> Files.exists(new DataDirectory(file).database()))
+                .toList();
+    }
+
+    /** Files whose names end with a time. */
+    private static List<Path> newestFirst(Path directory, Predicate<String> isWanted)
+            throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> isWanted.test(file.getFileName().toString()))
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
+    }
+
+    /**
+     * Finds the newest former tree of a node that has guests: the one that {@code jpmxcfs cluster
+     * join} has put aside, the state of the history before that of a cluster replaced it, or a dump
+     * of {@code pvecm add}.
+     */
+    public static FormerTree find(DataDirectory data, String node, ProgressListener progress)
+            throws IOException {
+        long transfer =
+                ReadOnlyJournal.isIn(data.journal()) ? lastTransfer(data, node, progress) : 0;
+        if (transfer > 0) {
+            return at(data, Moment.after(transfer - 1), progress);
+        }
+        List<Path> files = new ArrayList<>(putAsideIn(data));
+        files.addAll(newestFirst(data.path().resolve("backup"), name -> name.endsWith(DUMP)));
+        for (Path file : files) {
+            FormerTree former = in(file);
+            if (former.tree.guests().list().stream().anyMatch(g -> g.node().equals(node))) {
+                return former;
+            }
+            former.close();
+        }
+        throw new UserException(
+                "neither the history of %s nor a dump in %s has former guests of %s; name a config.db or a dump with --from=FILE"
+                        .formatted(data, data.path().resolve("backup"), Printable.name(node)));
+    }
+
+    /** The index of the newest transfer that took guests from the node; 0 if there is none. */
+    private static long lastTransfer(DataDirectory data, String node, ProgressListener progress)
+            throws IOException {
+        try (OpenPast past = OpenPast.of(data)) {
+            LiveHistory history = past.history(progress);
+            return history.transfers().stream()
+                    .filter(transfer -> tookGuests(transfer, node))
+                    .mapToLong(PathChange::index)
+                    .max()
+                    .orElse(0);
+        }
+    }
+
+    private static boolean tookGuests(PathChange transfer, String node) {
+        return transfer.takeover().sizes().entrySet().stream()
+                .filter(file -> file.getValue().after() == PathChange.ABSENT)
+                .map(file -> GuestPath.parse(file.getKey()))
+                .anyMatch(guest -> guest != null && guest.node().equals(node));
+    }
+
+    public static FormerTree at(DataDirectory data, Moment moment, ProgressListener progress)
+            throws IOException {
+        OpenPast past = OpenPast.of(data);
+        try {
+            PastState state = past.at(moment, progress);
+            return new FormerTree(
+                    state.tree(),
+                    "the history after entry " + state.index(),
+                    () -> {
+                        state.close();
+                        past.close();
+                    });
+        } catch (IOException | RuntimeException e) {
+            past.close();
+            throw e;
+        }
+    }
+
+    /** The tree of a database, a directory with one, or a dump that ends with {@code .sql.gz}. */
+    public static FormerTree in(Path file) throws IOException {
+        Path database = Files.isDirectory(file) ? new DataDirectory(file).database() : file;
+        DatabaseReader reader =
+                file.toString().endsWith(DUMP)
+                        ? restored(file)
+                        : DatabaseReader.openEdited(database);
+        try {
+            Tree tree = reader.loadEdited(new ArrayList<>());
+            return new FormerTree(tree, file.toString(), reader::close);
+        } catch (IOException | RuntimeException e) {
+            reader.close();
+            throw e;
+        }
+    }
+
+    /** The database exists only as long as it is open. */
+    private static DatabaseReader restored(Path dump) throws IOException {
+        Path directory = Files.createTempDirectory("jpmxcfs-dump");
+        try {
+            Path database = new DataDirectory(directory).database();
+            SqlDump.restore(dump, database);
+            return DatabaseReader.openEdited(database);
+        } finally {
+            FileTree.delete(directory);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        source.close();
+    }
+}

@@ -1,0 +1,73 @@
+package org.jpmxcfs.fuse.cluster.membership;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import org.jpmxcfs.fuse.files.ClusterLock;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+
+/**
+ * {@code corosync.conf} in the tree, which defines the members of the cluster. Changes are
+ * serialized by the lock that Proxmox's tools use, too.
+ */
+public record MembershipFile(SharedFiles files, LongConsumer pauseNanos) {
+    public MembershipFile(SharedFiles files) {
+        this(files, LockSupport::parkNanos);
+    }
+
+    /** Makes the next version of the file out of the present one. */
+    @FunctionalInterface
+    public interface Change {
+        /** The next version; the lock is held. */
+        CorosyncConf of(CorosyncConf present) throws IOException;
+    }
+
+    public CorosyncConf read() throws IOException {
+        Optional<byte[]> content = files.read(CorosyncConf.PATH);
+        if (content.isEmpty()) {
+            throw new UserException(
+                    "the tree has no corosync.conf: this node is in no cluster; make one with 'jpmxcfs cluster create NAME'");
+        }
+        return CorosyncConf.parse(content.get());
+    }
+
+    /** Replaces the file by its next version, and returns that. */
+    public CorosyncConf change(Change change) throws IOException {
+        return ClusterLock.ofFile(files, CorosyncConf.PATH, pauseNanos)
+                .hold(
+                        locked -> {
+                            CorosyncConf next = change.of(new MembershipFile(locked).read());
+                            locked.replace(CorosyncConf.PATH, next.toBytes());
+                            return next;
+                        });
+    }
+
+    /**
+     * Removes a node from the file. Its invitation is closed before that: if the node leads, the
+     * cluster accepts no changes for a moment afterwards.
+     */
+    public void remove(String node) throws IOException {
+        change(present -> without(node, present));
+    }
+
+    private CorosyncConf without(String node, CorosyncConf present) throws IOException {
+        if (present.member(node).isEmpty()) {
+            throw new UserException(
+                    "cluster %s has no node %s; corosync.conf names those that it has"
+                            .formatted(
+                                    Printable.line(present.clusterName()), Printable.line(node)));
+        }
+        if (present.members().size() == 1) {
+            throw new UserException(
+                    node
+                            + " is the only node of its cluster; to make it a node of its own, stop it and run 'jpmxcfs cluster leave --to-local'");
+        }
+        CorosyncConf next = present.withoutNode(node);
+        new Invitations(files).close(node);
+        return next;
+    }
+}

@@ -1,0 +1,326 @@
+package org.jpmxcfs.fuse.cluster.observer;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.ClosedWatchServiceException;
+import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cluster.ordering.Ordering;
+import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
+import org.jpmxcfs.fuse.status.MemberList;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.views.ClusterLog;
+import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The order of a node that observes pmxcfs: it is that in which pmxcfs changes its database. What
+ * is submitted here is done through the mount of pmxcfs, like the changes of any program.
+ */
+public final class ObservedNode implements Ordering, Sequencer {
+    private static final Logger LOG = LoggerFactory.getLogger(ObservedNode.class);
+
+    /** Longer than any commit waits for its notice; also finds a database that was replaced. */
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** One change causes several notices. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** Each time, pmxcfs writes the whole log into the answer. */
+    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Each attempt to catch up copies the database. */
+    private static final long BEHIND_CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** What is left of the disk belongs to pmxcfs and to the system. */
+    private static final long FREE_BYTES_MIN = DiskLimits.LEFT_TO_PMXCFS_BYTES;
+
+    private final MemberList membership;
+    private final DataDirectory data;
+    private final Path database;
+    private final Materializer materializer;
+    private final MountedChanges mounted;
+    private final PeerLog log;
+    private final RequestUsers requests;
+    private final ChangeAuthors authors;
+    private final ObservedTree observed;
+    private final ProgressCheck comparison;
+    private final ReportStore reports;
+    private final AuthorExchange exchange;
+    private final BackgroundTask task =
+            new BackgroundTask("observer", RETRY_NANOS, this::look, this::report);
+    private WatchService notices; // null before the start
+    private long logCopiedNanos = System.nanoTime() - LOG_NANOS;
+    private long lookedNanos = System.nanoTime(); // at the mount
+    private long checkedNanos = System.nanoTime();
+    private volatile Optional<Lag> lag = Optional.empty();
+
+    /** A file that pmxcfs has changed, while the tree stays at this version. */
+    private record Lag(String file, long version) {}
+
+    /**
+     * Observes nothing before {@link #begin}. The data directory is this node's own; database,
+     * mount point and reports are those of pmxcfs.
+     */
+    public ObservedNode(
+            String nodeName,
+            DataDirectory data,
+            ChronicleJournal journal,
+            Materializer materializer,
+            Path database,
+            Path mountPoint,
+            ReportStore reports) {
+        this.membership = MemberList.single(nodeName);
+        this.data = data;
+        this.database = database;
+        this.materializer = materializer;
+        this.mounted = new MountedChanges(mountPoint, materializer::tree);
+        this.comparison = new ProgressCheck(mountPoint, materializer::tree);
+        this.log = new PeerLog(mountPoint);
+        this.requests =
+                new RequestUsers(
+                        RequestUsers.ACCESS_LOG,
+                        Names.ofText(nodeName),
+                        materializer::tree,
+                        InstantSource.system(),
+                        this::name);
+        this.reports = reports;
+        ClaimLedger ledger = new ClaimLedger(nodeName, materializer, System::nanoTime);
+        this.exchange = new AuthorExchange(ledger, this::name);
+        this.authors =
+                new ChangeAuthors(mountPoint, materializer::tree, ledger.nodes(), log, requests);
+        this.observed =
+                new ObservedTree(
+                        database,
+                        data.path().resolve("observed.db"),
+                        journal,
+                        materializer,
+                        authors,
+                        ledger,
+                        exchange,
+                        InstantSource.system(),
+                        "changed while nobody observed");
+    }
+
+    // --- following pmxcfs -----------------------------------------------------------------------
+
+    @Override
+    public void begin(StatusEntries entries) throws IOException {
+        notices = database.getFileSystem().newWatchService();
+        database.getParent()
+                .register(
+                        notices,
+                        StandardWatchEventKinds.ENTRY_CREATE,
+                        StandardWatchEventKinds.ENTRY_MODIFY);
+        exchange.start(reports);
+        authors.writers().followMount();
+        try {
+            follow();
+        } catch (IOException later) {
+            report(FailureText.of(later), later);
+        }
+        task.start();
+        requests.start();
+    }
+
+    /** Waits for a change of the database, and follows it. */
+    private long look() throws IOException {
+        try {
+            WatchKey key = notices.poll(LOOK_NANOS, TimeUnit.NANOSECONDS);
+            if (key != null) {
+                key.pollEvents();
+                key.reset();
+            }
+        } catch (InterruptedException | ClosedWatchServiceException stopped) {
+            return BackgroundTask.END;
+        }
+        follow();
+        if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
+            lookedNanos = System.nanoTime();
+            authors.writers().followMount();
+            copyLog();
+            checkProgress();
+        }
+        return PAUSE_NANOS;
+    }
+
+    /** Catches up if pmxcfs has moved on unnoticed. If that fails, it is a trouble. */
+    private void checkProgress() throws IOException {
+        if (System.nanoTime() - checkedNanos < (lag.isEmpty() ? CHECK_NANOS : BEHIND_CHECK_NANOS)) {
+            return;
+        }
+        checkedNanos = System.nanoTime();
+        long version = materializer.tree().version();
+        Optional<String> file = comparison.differingFile();
+        if (comparison.haveReportsChanged()) {
+            exchange.refresh();
+        }
+        follow();
+        if (file.isEmpty() || materializer.tree().version() != version) {
+            lag = Optional.empty();
+            return;
+        }
+        if (lag.isEmpty()) {
+            LOG.warn("{} has changed unnoticed: reading {} again", file.get(), database);
+        }
+        lag = Optional.of(new Lag(file.get(), version));
+        observed.miss("changed unnoticed");
+        follow();
+    }
+
+    private void copyLog() throws IOException {
+        if (System.nanoTime() - logCopiedNanos < LOG_NANOS) {
+            return;
+        }
+        logCopiedNanos = System.nanoTime();
+        List<PeerLog.Line> lines = log.read();
+        Set<PeerLog.Line> known =
+                materializer.tree().clusterLog().newest(ClusterLog.LINES_MAX).stream()
+                        .map(PeerLog.Line::of)
+                        .collect(Collectors.toSet());
+        for (PeerLog.Line line : lines) {
+            if (!known.contains(line)) {
+                observed.append(line.seconds() * 1000, line.message(), Author.UNKNOWN);
+            }
+        }
+    }
+
+    private void follow() throws IOException {
+        long free = data.path().toFile().getUsableSpace();
+        if (free < FREE_BYTES_MIN) {
+            observed.miss("changed while the disk was full");
+            throw new IOException(
+                    "only %d MB of the disk are free, and below %d MB nothing is recorded"
+                            .formatted(free >> 20, FREE_BYTES_MIN >> 20));
+        }
+        observed.follow();
+    }
+
+    private void name(Mutation.LogMessage line, Author by) {
+        try {
+            observed.name(line, by);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void name(LateAuthor late) throws IOException {
+        observed.name(late, Names.ofText(membership.nodeName()));
+    }
+
+    private void report(String reason, Exception failure) {
+        LOG.warn("changes are not recorded now, trying again: {}", reason, failure);
+    }
+
+    @Override
+    public MemberList membership() {
+        return membership;
+    }
+
+    @Override
+    public OrderStatus status() {
+        return OrderStatus.alone(OrderStatus.Mode.OBSERVER).with(exchange.status(node -> true));
+    }
+
+    // --- changes --------------------------------------------------------------------------------
+
+    @Override
+    public Sequencer sequencer() {
+        return this;
+    }
+
+    @Override
+    public Outcome submit(Mutation mutation, Author by) {
+        try {
+            Location at = ObservedTree.changedBy(mutation);
+            if (at == null) {
+                return observed.append(System.currentTimeMillis(), mutation, by);
+            }
+            String path = Objects.toString(materializer.tree().pathOf(at), "");
+            authors.submitting(path, by);
+            try {
+                Outcome outcome = mounted.make(mutation);
+                follow(); // so that the caller finds its change in this tree
+                return outcome;
+            } finally {
+                authors.submitted(path);
+            }
+        } catch (IOException e) {
+            LOG.warn("a change was not made: {}", FailureText.of(e));
+            return Outcome.refused(Refusal.IO_ERROR);
+        }
+    }
+
+    @Override
+    public boolean isQuorate() {
+        return mounted.isWritable();
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return mounted.trouble()
+                .or(() -> Optional.of(task.trouble()).filter(reason -> !reason.isEmpty()))
+                .or(this::lagText);
+    }
+
+    private Optional<String> lagText() {
+        return lag.filter(behind -> behind.version == materializer.tree().version())
+                .map(
+                        behind ->
+                                "changes are not recorded: pmxcfs has changed %s, and %s does not show it; check --database, or run 'systemctl restart pve-cluster'"
+                                        .formatted(behind.file, database));
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return true;
+    }
+
+    @Override
+    public void close() {
+        exchange.awaitSettled();
+        try {
+            if (notices != null) {
+                notices.close(); // ends the wait of the task
+            }
+            task.close();
+            exchange.close();
+            authors.close();
+            requests.close();
+            observed.close();
+        } catch (IOException e) {
+            LOG.debug("the files of pmxcfs were only read", e);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package org.jpmxcfs.fuse.cluster.ordering;
+
+import org.jpmxcfs.fuse.status.MemberList;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.Journal;
+import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.local.LocalSequencer;
+
+/** The order of a node without a cluster. */
+public final class SingleNode implements Ordering {
+    private final MemberList membership;
+    private final LocalSequencer sequencer;
+
+    public SingleNode(String nodeName, Journal journal, TreeState state, Durability durability) {
+        this.membership = MemberList.single(nodeName);
+        this.sequencer = new LocalSequencer(journal, state, durability, state::decide);
+    }
+
+    @Override
+    public Sequencer sequencer() {
+        return sequencer;
+    }
+
+    @Override
+    public MemberList membership() {
+        return membership;
+    }
+
+    @Override
+    public OrderStatus status() {
+        return OrderStatus.alone(OrderStatus.Mode.LOCAL);
+    }
+
+    @Override
+    public void close() {
+        sequencer.close();
+    }
+}

@@ -1,0 +1,108 @@
+package org.jpmxcfs.fuse.cluster.ordering.authors;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.AuthorCodec;
+import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.MalformedException;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+
+/**
+ * What a node publishes of its recent steps. {@code docs/internals/authors.md} has the format.
+ *
+ * @param isRunning false in the last report before an orderly stop
+ * @param version of the tree, up to which the node has seen all steps
+ * @param claims the newest first
+ */
+public record AuthorReport(boolean isRunning, long version, List<Claim> claims) {
+    /** Its key among the status entries. */
+    public static final String KEY = StatusEntries.OWN_PREFIX + "authors";
+
+    private static final byte FORMAT = 1;
+    private static final byte SAME_AUTHOR = 0;
+    private static final byte NEW_AUTHOR = 1;
+
+    /** Exceeds the size of a claim with the longest author. */
+    private static final int CLAIM_BYTES_MAX = 640;
+
+    /** The status entry, with as many of the newest claims as fit, and without secrets. */
+    public byte[] encode() {
+        ByteBuffer out =
+                ByteBuffer.allocate(StatusEntries.VALUE_BYTES_MAX + CLAIM_BYTES_MAX)
+                        .order(ByteOrder.LITTLE_ENDIAN);
+        out.put(FORMAT).put((byte) (isRunning ? 1 : 0)).putLong(version);
+        int size = out.position();
+        Claim previous = null;
+        for (Claim claim : claims) {
+            out.putLong(claim.version()).putInt((int) claim.seconds());
+            out.putInt(claim.before()).putInt(claim.after());
+            if (previous != null && claim.hasAuthorOf(previous)) {
+                out.put(SAME_AUTHOR);
+            } else {
+                previous = claim;
+                out.put(NEW_AUTHOR).putLong(claim.requestEnd());
+                AuthorCodec.encodeLong(withoutSecrets(claim.by()), out);
+            }
+            if (out.position() > StatusEntries.VALUE_BYTES_MAX) {
+                break;
+            }
+            size = out.position();
+        }
+        return Arrays.copyOf(out.array(), size);
+    }
+
+    private static Author withoutSecrets(Author by) {
+        return by.workingFor(by.apiUser(), Disclosure.HARMLESS.ofRequest(by.apiRequest()));
+    }
+
+    /** Reads the status entry of any node. */
+    public static AuthorReport decode(byte[] value) throws MalformedException {
+        ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+        try {
+            require(value.length <= StatusEntries.VALUE_BYTES_MAX, "too large");
+            require(in.get() == FORMAT, "unknown format");
+            boolean isRunning = flag(in);
+            long version = in.getLong();
+            List<Claim> claims = new ArrayList<>();
+            Claim last = new Claim(version, 0, 0, 0, Author.UNKNOWN, 0);
+            while (in.hasRemaining()) {
+                last = decodeClaim(in, last);
+                claims.add(last);
+            }
+            return new AuthorReport(isRunning, version, List.copyOf(claims));
+        } catch (BufferUnderflowException e) {
+            throw new MalformedException("truncated", e);
+        }
+    }
+
+    private static Claim decodeClaim(ByteBuffer in, Claim newer) throws MalformedException {
+        long version = in.getLong();
+        require(version > 0 && version <= newer.version(), "versions out of order");
+        long seconds = in.getInt() & Limits.U32_MAX;
+        int before = in.getInt();
+        int after = in.getInt();
+        boolean isNew = flag(in);
+        long requestEnd = isNew ? in.getLong() : newer.requestEnd();
+        Author by = isNew ? AuthorCodec.decodeLong(in) : newer.by();
+        require(by.isKnown(), "claim without an author");
+        return new Claim(version, seconds, before, after, by, requestEnd);
+    }
+
+    private static boolean flag(ByteBuffer in) throws MalformedException {
+        byte flag = in.get();
+        require(flag == 0 || flag == 1, "invalid flag");
+        return flag == 1;
+    }
+
+    private static void require(boolean isValid, String fault) throws MalformedException {
+        if (!isValid) {
+            throw new MalformedException(fault);
+        }
+    }
+}

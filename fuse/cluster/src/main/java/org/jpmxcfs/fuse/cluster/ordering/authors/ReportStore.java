@@ -1,0 +1,72 @@
+package org.jpmxcfs.fuse.cluster.ordering.authors;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.ipc.qb.StatusClient;
+
+/** Where the encoded reports of all nodes are: in the status entries of the cluster. One thread. */
+public interface ReportStore {
+    /** The reports of those of these nodes that have one, by name. */
+    Map<String, byte[]> read(Collection<String> nodes) throws IOException;
+
+    /** Replaces the report of this node on all nodes. */
+    void publish(byte[] report) throws IOException;
+
+    /** The entries of this daemon. */
+    record OfDaemon(StatusEntries entries) implements ReportStore {
+        @Override
+        public Map<String, byte[]> read(Collection<String> nodes) {
+            Map<String, byte[]> reports = new HashMap<>();
+            for (String node : nodes) {
+                entries.get(Names.ofText(node), AuthorReport.KEY)
+                        .ifPresent(report -> reports.put(node, report));
+            }
+            return reports;
+        }
+
+        @Override
+        public void publish(byte[] report) throws IOException {
+            if (entries.set(AuthorReport.KEY, report).isPresent()) {
+                throw new IOException("this node has too many status entries");
+            }
+        }
+    }
+
+    /** The entries of the pmxcfs of this machine. No connection to it stays open. */
+    final class OfPmxcfs implements ReportStore {
+        private static final String SERVICE = "pve2";
+
+        private StatusClient client; // null until it is needed: a single node loads no library
+
+        @Override
+        public Map<String, byte[]> read(Collection<String> nodes) throws IOException {
+            Map<String, byte[]> reports = new HashMap<>();
+            try (StatusClient.Connection connection = connect()) {
+                for (String node : nodes) {
+                    connection
+                            .get(Names.ofText(node), AuthorReport.KEY)
+                            .ifPresent(report -> reports.put(node, report));
+                }
+            }
+            return reports;
+        }
+
+        @Override
+        public void publish(byte[] report) throws IOException {
+            try (StatusClient.Connection connection = connect()) {
+                connection.set(AuthorReport.KEY, report);
+            }
+        }
+
+        private StatusClient.Connection connect() throws IOException {
+            if (client == null) {
+                client = new StatusClient(SERVICE);
+            }
+            return client.connect();
+        }
+    }
+}

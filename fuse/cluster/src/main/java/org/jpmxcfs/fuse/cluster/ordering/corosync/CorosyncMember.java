@@ -1,0 +1,297 @@
+package org.jpmxcfs.fuse.cluster.ordering.corosync;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cluster.membership.HostConfig;
+import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
+import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.status.CorosyncStatus;
+import org.jpmxcfs.fuse.status.MemberList;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.views.LogLine;
+import org.jpmxcfs.transport.Durability;
+import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
+import org.jpmxcfs.transport.corosync.conf.NodeLoss;
+import org.jpmxcfs.transport.corosync.cpg.Corosync;
+import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
+
+/**
+ * The parts of a node in a Corosync cluster: the engine, the distribution of corosync.conf, and the
+ * exchange of status values.
+ */
+public final class CorosyncMember extends ClusterOrdering {
+    private static final long COPYING_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int TURN_COUNT = 8;
+
+    private final Materializer materializer;
+    private final boolean isConnecting;
+    private final GroupState state;
+    private final Corosync corosync;
+    private final CorosyncEngine engine;
+    private final Path hostConfig;
+    private final ConfigReload configuration;
+    private final ScheduledExecutorService watch =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("corosync-watch"));
+    private final OwnEngineWatch ownEngine;
+    private final AuthorExchange authors;
+
+    /**
+     * Creates a member that has not begun; journal and materializer remain the caller's.
+     *
+     * @param hostConfig the file from which this machine's Corosync reads its configuration
+     * @param isConnecting whether to take part; otherwise it stays read-only, and {@code
+     *     hostConfig} unchanged
+     * @throws IOException if Corosync's libraries are missing
+     */
+    public CorosyncMember(
+            String nodeName,
+            DataDirectory data,
+            ChronicleJournal journal,
+            Materializer materializer,
+            Durability durability,
+            Path hostConfig,
+            boolean isConnecting)
+            throws IOException {
+        super(nodeName);
+        this.materializer = materializer;
+        this.isConnecting = isConnecting;
+        ClaimLedger ledger = new ClaimLedger(nodeName, materializer, System::nanoTime);
+        this.state =
+                new GroupState(
+                        materializer,
+                        ledger,
+                        new JoiningTree(data, journal, materializer),
+                        this::isOwnEnginePossible);
+        this.corosync = libraries();
+        this.engine =
+                new CorosyncEngine(corosync, Names.ofText(nodeName), journal, state, durability);
+        this.authors =
+                new AuthorExchange(ledger, late -> engine.files.name(late, Names.ofText(nodeName)));
+        this.ownEngine = new OwnEngineWatch(engine, watch, state::isEngineChanging);
+        this.hostConfig = hostConfig;
+        this.configuration =
+                new ConfigReload(
+                        new HostConfig(hostConfig),
+                        materializer::tree,
+                        engine::nodeId,
+                        engine::configVersions,
+                        corosync::reloadConfiguration,
+                        (task, millis) -> watch.schedule(task, millis, TimeUnit.MILLISECONDS));
+    }
+
+    private boolean isOwnEnginePossible() {
+        return ownEngine.isPossible();
+    }
+
+    @Override
+    public Sequencer sequencer() {
+        return engine;
+    }
+
+    @Override
+    public void begin(StatusEntries statusEntries) throws IOException {
+        super.begin(statusEntries);
+        if (!isConnecting) {
+            return;
+        }
+        state.index(); // digests every file now, so that no other node waits for it later
+        configuration.follow();
+        materializer.tree().listeners().add(configuration);
+        engine.status.onReport(authors::refresh);
+        engine.start(statusEntries);
+        authors.start(new ReportStore.OfDaemon(statusEntries));
+        watch.execute(ownEngine::look);
+    }
+
+    @Override
+    protected boolean isReady() {
+        return !isConnecting || engine.files.isReady();
+    }
+
+    /** Like pmxcfs, it shows no address that a node has not announced. */
+    @Override
+    protected Configured configured() {
+        Set<Integer> online = engine.status.online;
+        ConfiguredCluster cluster = engine.cluster;
+        List<MemberList.Member> members =
+                cluster.nodes().stream()
+                        .map(
+                                node ->
+                                        new MemberList.Member(
+                                                node.name(),
+                                                node.id(),
+                                                online.contains(node.id()),
+                                                null))
+                        .toList();
+        return members.isEmpty()
+                ? Configured.NONE
+                : new Configured(cluster.name(), cluster.version(), members);
+    }
+
+    @Override
+    public Optional<List<LogLine>> log() {
+        return Optional.of(engine.status.log());
+    }
+
+    @Override
+    public void verify() throws RefusedException {
+        if (!engine.files.isReady()) {
+            throw refusalOfVerification(sequencer().isQuorate() ? Refusal.BUSY : Refusal.NO_QUORUM);
+        }
+        engine.files.process(group -> group.verify());
+    }
+
+    @Override
+    public void moveLeader() throws RefusedException {
+        throw new RefusedException(
+                "this cluster uses Corosync, which has no leader to move",
+                "a node can stop at any time");
+    }
+
+    @Override
+    public void useConfig(byte[] corosyncConf) throws IOException {
+        if (!isConnecting) {
+            return;
+        }
+        long running = engine.cluster.version();
+        new HostConfig(hostConfig).replace(corosyncConf);
+        // Each reload makes all members read their copies. Two reloads while the copies differ can
+        // end the quorum permanently, so all get time to copy, and then reload in turns.
+        LockSupport.parkNanos(COPYING_NANOS + engine.nodeId() % TURN_COUNT * TURN_NANOS);
+        try {
+            if (engine.cluster.version() == running) {
+                corosync.reloadConfiguration();
+            }
+        } catch (CorosyncCallException e) {
+            throw new IOException("Corosync has not read " + hostConfig + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public boolean fillJournal(long lastIndex) {
+        return engine.files.fillJournal(lastIndex);
+    }
+
+    /** Lets the cluster compare this node's tree, as after any start. */
+    @Override
+    public void stateRestored() {
+        engine.files.rejoin("its files were deleted and written again");
+    }
+
+    @Override
+    public OrderStatus status() {
+        MemberList membership = membership();
+        FileGroupStatus known = engine.groupStatus;
+        Optional<NodeLoss> loss = configuration.nodeLoss();
+        CorosyncStatus cluster =
+                new CorosyncStatus(
+                        Objects.requireNonNullElse(membership.cluster(), ""),
+                        membership.clusterVersion(),
+                        engine.isQuorate(),
+                        known.mode.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        trouble(known),
+                        known.verificationCount,
+                        known.verification(engine::nameOf),
+                        known.synchronisation,
+                        known.overwrittenChanges(engine::nameOf),
+                        engine.ring,
+                        loss.map(NodeLoss::blockedMillis).orElse(null),
+                        loss.map(NodeLoss::fencingRisk).orElse(""));
+        return new OrderStatus(
+                        OrderStatus.Mode.COROSYNC,
+                        cluster,
+                        membership.members().stream()
+                                .map(member -> statusOf(member, membership.clusterVersion()))
+                                .toList())
+                .with(authors.status(engine.status.online::contains));
+    }
+
+    private String trouble(FileGroupStatus known) {
+        if (engine.isGone) {
+            return engine.quorumTrouble()
+                    + "; if it ends at once, %s is older than on the other nodes: copy it from one of them first, or, if they have removed this node, run 'jpmxcfs node separate'"
+                            .formatted(hostConfig);
+        }
+        return Stream.of(known.trouble, engine.quorumTrouble(), configTrouble())
+                .filter(line -> !line.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private OrderStatus.Member statusOf(MemberList.Member member, long version) {
+        return OrderStatus.Member.of(
+                member.name(),
+                Integer.toUnsignedLong(member.id()),
+                Objects.requireNonNullElse(member.address(), ""),
+                member.id() == engine.nodeId(),
+                member.isOnline(),
+                member.isOnline() ? engine.status.clockAheadSeconds(member.id()) * 1_000L : null,
+                member.isOnline() ? null : outdated(member.id(), version));
+    }
+
+    /** A Corosync that starts with an older file than the others have ends itself. */
+    private String outdated(int id, long version) {
+        return engine.members.stream()
+                .filter(member -> member.nodeId() == id && !member.isJoined())
+                .filter(member -> member.version() < version)
+                .findFirst()
+                .map(
+                        member ->
+                                "its Corosync had config_version %d and the cluster has %d: copy %s to it, then start Corosync there"
+                                        .formatted(member.version(), version, hostConfig))
+                .orElse(null);
+    }
+
+    /** Why corosync.conf of the tree is not followed; empty when it is. */
+    private String configTrouble() {
+        if (!isConnecting) {
+            return "the tree belongs to another cluster than %s: delete the wrong one of config.db and that file, and start again"
+                    .formatted(hostConfig);
+        }
+        if (!ownEngine.trouble().isEmpty()) {
+            return ownEngine.trouble();
+        }
+        return state.joining.isPending()
+                ? "this node has no tree yet, and takes no changes before it has that of another node"
+                : configuration.trouble();
+    }
+
+    @Override
+    public void close() {
+        authors.close();
+        engine.close(); // early: while it applies entries, a listener uses the watch thread
+        materializer.tree().listeners().remove(configuration);
+        watch.shutdownNow();
+    }
+
+    private static Corosync libraries() throws IOException {
+        try {
+            return Corosync.load();
+        } catch (CorosyncCallException missing) {
+            throw new IOException(
+                    missing.getMessage() + "; or serve this node alone, with --local", missing);
+        }
+    }
+}

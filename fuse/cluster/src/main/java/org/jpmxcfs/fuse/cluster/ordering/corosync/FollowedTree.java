@@ -1,0 +1,301 @@
+package org.jpmxcfs.fuse.cluster.ordering.corosync;
+
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import org.jpmxcfs.log.Journal;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.Sha256;
+import org.jpmxcfs.transport.corosync.sync.CommonAncestors;
+import org.jpmxcfs.transport.corosync.wire.FileChange;
+import org.jpmxcfs.transport.corosync.wire.TreeIndex;
+import org.jpmxcfs.transport.corosync.wire.WireRow;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies changes to the tree of this node in the order of its Corosync group. A change has the
+ * same effect as in pmxcfs, even if the rules of this tree differ. Otherwise the trees of the nodes
+ * would differ, and the next synchronisation would replace one of them.
+ *
+ * <p>Ordered changes become entries of this node's own journal; their indexes have a meaning on
+ * this node only. Not thread-safe.
+ */
+final class FollowedTree {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowedTree.class);
+    private static final String SYNCHRONISATION = "synchronisation";
+    private static final String TARGET_REMOVED = "pmxcfs removes the target of a rename it refuses";
+    private static final String TRUNCATED = "pmxcfs cuts a file behind what it writes";
+    private static final int NAMED_MAX = 50;
+    private static final int FILLERS_MAX = 1_000; // take some milliseconds
+    private static final long TERM = 0;
+
+    // Other nodes restart their message numbers at each start, so a number does not identify a
+    // message.
+    private static final long NEVER_RETRIED = 0;
+
+    /** The root and corosync.conf: the tree of a node that was in no cluster. */
+    private static final int FIRST_TREE_COUNT = 2;
+
+    private final Journal journal;
+    private final GroupState tree;
+    private final CommonAncestors common = new CommonAncestors();
+    private final RootHistory history = new RootHistory();
+
+    public FollowedTree(Journal journal, GroupState tree) {
+        this.journal = journal;
+        this.tree = tree;
+    }
+
+    /**
+     * Applies an ordered change.
+     *
+     * @param node id of the requesting node
+     * @param seconds its clock, since 1970, unsigned 32 bit
+     * @param by author on that node
+     * @throws UncheckedIOException if it cannot be stored
+     */
+    public Outcome apply(int node, int seconds, Author by, FileChange change) {
+        history.messageReceived(root(), System.nanoTime());
+        Optional<Mutation> mutation = ChangeMutations.of(change);
+        if (mutation.isEmpty()) {
+            return Outcome.refused(Refusal.INVALID);
+        }
+        Function<Mutation, Outcome> applier = next -> append(node, seconds, by, next);
+        if (mutation.get() instanceof Mutation.Rename rename) {
+            return rename(applier, rename);
+        }
+        return change.kind() == FileChange.Kind.WRITE
+                ? write(applier, change, mutation.get())
+                : applier.apply(mutation.get());
+    }
+
+    private Outcome rename(Function<Mutation, Outcome> applier, Mutation.Rename rename) {
+        long taken = tree.targetRemovedBy(rename);
+        Outcome outcome = applier.apply(rename);
+        if (taken != 0 && !outcome.isDone()) {
+            // pmxcfs removes the target before it checks whether the rename is allowed. That
+            // changes the tree, but not its version.
+            WireRow root = root();
+            TreeIndex target = tree.storedIndex().without(taken, root);
+            append(0, begun(root.writer(), root.version(), TARGET_REMOVED));
+            append(0, new Transfer.Dropped(new long[] {taken}));
+            append(0, committed(target));
+        }
+        return outcome;
+    }
+
+    // In pmxcfs a write without bytes can give an empty file a size, but no content.
+    private Outcome write(
+            Function<Mutation, Outcome> applier, FileChange write, Mutation mutation) {
+        Location at = ChangeMutations.location(write.path()).orElseThrow();
+        long inode = tree.find(at);
+        boolean hasData = write.data().length > 0;
+        boolean wasSparse = tree.sparse.contains(inode);
+        boolean isSparseResize =
+                !hasData && (wasSparse || (write.offset() > 0 && isEmptyFile(inode)));
+        Outcome outcome =
+                applier.apply(
+                        isSparseResize ? new Mutation.Truncate(at, write.offset()) : mutation);
+        if (!outcome.isDone()) {
+            return outcome;
+        }
+        if (isSparseResize && write.offset() > 0) {
+            tree.sparse.add(inode);
+        } else {
+            tree.sparse.remove(inode);
+        }
+        if (hasData && (wasSparse || write.cuts())) {
+            truncateAfter(write, inode);
+        }
+        return outcome;
+    }
+
+    private boolean isEmptyFile(long inode) {
+        WireRow row = inode == 0 ? null : tree.row(inode);
+        return row != null && row.type() == WireRow.FILE && row.size() == 0;
+    }
+
+    // In pmxcfs a write can also truncate the file after the written bytes. The journal has no such
+    // mutation, so a transfer of this one row does it. The version of the tree stays the same.
+    private void truncateAfter(FileChange write, long inode) {
+        int end = (int) write.offset() + write.data().length;
+        WireRow row = tree.row(inode);
+        if (row.data().length > end) {
+            WireRow cut = row.with(end, Arrays.copyOf(row.data(), end));
+            WireRow root = root();
+            TreeIndex target = tree.storedIndex().with(cut, root);
+            append(0, begun(root.writer(), root.version(), TRUNCATED));
+            append(cut);
+            append(0, committed(target));
+        }
+    }
+
+    /** Stores a line of the cluster log on this node. */
+    void log(int node, Author by, Mutation.LogMessage line) {
+        append(node, seconds(), by, line);
+    }
+
+    /** Whether the journal accepts entries: adds one without effect. */
+    boolean isWritable() {
+        try {
+            append(0, new Mutation.TermOpened());
+            return true;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Adds entries without effect up to an index, some of them at a time, so that the changes of
+     * other nodes can come in between.
+     *
+     * @return whether the journal reaches that index
+     */
+    public boolean fillJournal(long lastIndex) {
+        for (int i = 0; i < FILLERS_MAX && journal.lastIndex() < lastIndex; i++) {
+            append(0, new Mutation.TermOpened());
+        }
+        return journal.lastIndex() >= lastIndex;
+    }
+
+    /** The states of these nodes have shown that their trees equal this one. */
+    void sameTree(Collection<Integer> nodes) {
+        common.same(nodes, root().version());
+        history.begin(root(), System.nanoTime());
+    }
+
+    void separated(Collection<Integer> nodes) {
+        history.add(root(), System.nanoTime());
+        common.separated(nodes, history.sureVersion(System.nanoTime()), root().version());
+    }
+
+    /**
+     * Returns how many changes another node loses when it takes over this tree. The result is 0 if
+     * its tree is, or may be, an earlier state of this one.
+     */
+    long overwrittenCount(int node, TreeIndex theirs) {
+        history.add(root(), System.nanoTime());
+        if (theirs.count() <= FIRST_TREE_COUNT || !history.isForeign(theirs)) {
+            return 0;
+        }
+        long lastCommon = common.fork(node).lastVersion();
+        return Math.max(1, theirs.version() - Math.min(lastCommon, theirs.version()));
+    }
+
+    private void append(WireRow row) {
+        append(row.writer(), row.toTransfer());
+    }
+
+    /**
+     * Makes this tree that of another node, by one transfer. If that fails before its end, the next
+     * entry, which is no part of it, ends it without an effect.
+     *
+     * @param having ids of all nodes that have the other tree
+     * @param rows those that are different there
+     * @param dropped inodes that it does not have
+     * @return how many changes of this tree no other member has; empty if the result would not be
+     *     the other tree
+     */
+    OptionalInt takeOver(
+            int leader,
+            List<Integer> having,
+            Collection<WireRow> rows,
+            List<Long> dropped,
+            TreeIndex announced) {
+        append(leader, begun(leader, announced.version(), SYNCHRONISATION));
+        rows.forEach(this::append);
+        CommonAncestors.Fork fork = common.latestFork(having);
+        long forkVersion = hasForkedEarly(rows, fork) ? fork.sureVersion() : fork.lastVersion();
+        if (forkVersion > 0) {
+            append(leader, new Transfer.CommonVersion(forkVersion));
+        }
+        long[] inodes = dropped.stream().mapToLong(Long::longValue).toArray();
+        for (Transfer.Dropped part : Transfer.Dropped.of(inodes)) {
+            append(leader, part);
+        }
+        rows.forEach(row -> tree.sparse.remove(row.inode()));
+        TreeIndex target = tree.asStored(announced);
+        List<String> overwritten = tree.overwrittenChanges();
+        if (!append(leader, committed(target)).isDone()) {
+            return OptionalInt.empty();
+        }
+        if (!overwritten.isEmpty()) {
+            warnOfOverwritten(leader, overwritten);
+        }
+        return OptionalInt.of(overwritten.size());
+    }
+
+    /**
+     * Whether the leader's tree lacks changes that were made just before its node was disconnected.
+     * Versions are consecutive, so in the leader's tree another change has the version of the first
+     * missing one.
+     */
+    private boolean hasForkedEarly(Collection<WireRow> rows, CommonAncestors.Fork fork) {
+        return rows.stream()
+                .filter(row -> row.inode() != 0)
+                .anyMatch(
+                        row -> {
+                            long mine = tree.version(row.inode());
+                            long theirs = row.version();
+                            return (fork.isUnsure(theirs) && theirs != mine)
+                                    || (fork.isUnsure(mine) && theirs < mine);
+                        });
+    }
+
+    private static void warnOfOverwritten(int leader, List<String> overwritten) {
+        LOG.warn(
+                "the state of node {} supersedes {} of this node's tree; they can be brought"
+                        + " back, see 'jpmxcfs history --superseded'",
+                leader,
+                Plural.of(overwritten.size(), "change"));
+        overwritten.stream().limit(NAMED_MAX).forEach(name -> LOG.warn("superseded: {}", name));
+        if (overwritten.size() > NAMED_MAX) {
+            LOG.warn("superseded: and {} more", overwritten.size() - NAMED_MAX);
+        }
+    }
+
+    private static Transfer.Begun begun(int node, long version, String reason) {
+        return new Transfer.Begun(Transfer.Source.NODE, node, version, reason);
+    }
+
+    private static Transfer.Committed committed(TreeIndex target) {
+        return new Transfer.Committed(Sha256.of(target.encode()));
+    }
+
+    private WireRow root() {
+        return tree.row(0);
+    }
+
+    private static int seconds() {
+        return (int) (System.currentTimeMillis() / 1000);
+    }
+
+    private Outcome append(int node, Mutation mutation) {
+        return append(node, seconds(), Author.UNKNOWN, mutation);
+    }
+
+    private Outcome append(int node, int seconds, Author by, Mutation mutation) {
+        long timeMillis = Integer.toUnsignedLong(seconds) * 1000;
+        long index = journal.lastIndex() + 1;
+        Entry entry = new Entry(index, TERM, node, NEVER_RETRIED, timeMillis, by, mutation);
+        try {
+            journal.append(entry);
+        } catch (JournalException e) {
+            throw new UncheckedIOException(e);
+        }
+        return tree.apply(entry);
+    }
+}

@@ -1,0 +1,252 @@
+package org.jpmxcfs.fuse.cluster.ordering.raft;
+
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jpmxcfs.fuse.status.MemberReport;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.broadcast.StatusReceiver;
+import org.jpmxcfs.transport.raft.node.Alarm;
+import org.jpmxcfs.transport.raft.node.ClusterSequencer;
+import org.jpmxcfs.transport.raft.node.ClusterStatus;
+import org.jpmxcfs.transport.raft.node.LinkIdentity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What members publish beside the journal: reports about themselves, checksums and digests of their
+ * states, and Proxmox's status entries. A member that finds its state outvoted joins again.
+ *
+ * <p>Events come on the loop thread. Any thread may ask and publish.
+ */
+final class MemberExchange {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberExchange.class);
+
+    // Keys of what members publish; those of status entries begin with the last one.
+    private static final String REPORT_KEY = "r";
+    private static final String CHECKSUMS_KEY = "c";
+    private static final String DIGEST_KEY = "d";
+    private static final char STATUS = 's';
+
+    private static final long EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10); // without news
+    private static final long STATUS_MILLIS = 120; // after that time it has the newest indexes
+
+    private final LinkIdentity identity;
+    private final Materializer materializer;
+    private final ClusterSequencer sequencer;
+    private final MemberConfig config;
+    private final WatchThread watch;
+    private final Rejoin rejoin;
+    private final BiConsumer<String, byte[]> links;
+    private final MemberReports reports = new MemberReports();
+    private final Divergence divergence;
+    private final ClusterVerification verification;
+    private final Alarm nextRound;
+    private volatile StatusReceiver entries; // null before receiveInto()
+
+    // Written by the watch thread.
+    private volatile MemberReport announced = MemberReport.NONE;
+    private volatile long announcedNanos;
+
+    // For the loop thread.
+    private int promptReports; // go out each second, so that others compare the clocks
+    private List<Integer> voters = List.of();
+
+    /**
+     * Publishes nothing before the first {@link #round}.
+     *
+     * @param links publishes a value under a key
+     */
+    MemberExchange(
+            LinkIdentity identity,
+            Materializer materializer,
+            ClusterSequencer sequencer,
+            MemberConfig config,
+            ScheduledExecutorService loop,
+            WatchThread watch,
+            Rejoin rejoin,
+            BiConsumer<String, byte[]> links) {
+        this.identity = identity;
+        this.materializer = materializer;
+        this.sequencer = sequencer;
+        this.config = config;
+        this.watch = watch;
+        this.rejoin = rejoin;
+        this.links = links;
+        this.nextRound = new Alarm(loop, this::round);
+        this.divergence = new Divergence(identity.nodeId(), new Resync());
+        materializer.repair().onFailure(divergence::onUnreadable);
+        this.verification =
+                new ClusterVerification(
+                        identity.nodeId(),
+                        materializer,
+                        watch,
+                        digest -> links.accept(DIGEST_KEY, digest));
+    }
+
+    /** Passes the status entries of other members to these; before the links are opened. */
+    void receiveInto(StatusEntries statusEntries) {
+        entries = new StatusReceiver(statusEntries, id -> sequencer.status().nameOf(id));
+    }
+
+    void publishStatusEntry(String key, byte[] value) {
+        links.accept(STATUS + key, value);
+    }
+
+    MemberReports reports() {
+        return reports;
+    }
+
+    ClusterVerification verification() {
+        return verification;
+    }
+
+    /** What this member says about itself now. */
+    MemberReport ownReport(long timeMillis) {
+        return ClusterFacts.report(
+                timeMillis, sequencer, divergence.isDivergent(), identity, reports);
+    }
+
+    // --- events ---------------------------------------------------------------------------------
+
+    /** Another member has published a value. */
+    void received(int from, String key, byte[] value) {
+        switch (key) {
+            case REPORT_KEY -> reports.receive(from, sequencer.status().labelOf(from), value);
+            case CHECKSUMS_KEY -> divergence.onReceived(from, value);
+            case DIGEST_KEY -> verification.received(from, value);
+            default -> {
+                if (key.charAt(0) == STATUS && key.length() > 1) {
+                    entries.receive(from, key.substring(1), value);
+                }
+            }
+        }
+    }
+
+    void restarted(int member) {
+        reports.forget(member);
+        divergence.forget(member);
+        verification.forget(member);
+        entries.restarted(member);
+    }
+
+    void linkChanged(int member, boolean isUp) {
+        reports.linkChanged(member, isUp);
+        if (isUp) {
+            promptReports = MemberReports.CLOCKS_COMPARED; // it may know nothing of this one
+            nextRound.set(0, System.nanoTime());
+        }
+    }
+
+    void statusChanged(ClusterStatus status) {
+        voters = status.members().stream().filter(Member::voter).map(Member::id).toList();
+        divergence.setVoters(voters);
+        entries.namesChanged();
+        watch.execute(this::publishNewQuorum);
+    }
+
+    /** This member has applied an entry. */
+    void applied(Entry entry, Outcome outcome) {
+        divergence.onApplied(entry.index(), materializer.tree().checksum());
+        verification.applied(entry);
+        if (outcome.isDone() && materializer.tree().isSealed()) {
+            // The others wait to hear that this member has applied the decision.
+            watch.executeLater(this::publishReport, STATUS_MILLIS);
+        }
+    }
+
+    /** A snapshot has replaced this member's state. */
+    void replaced() {
+        divergence.onReplaced();
+        rejoin.finish();
+        watch.execute(this::publishNewQuorum);
+    }
+
+    /** The leader has other entries from this one on than this member has applied. */
+    void contradicted(long fromIndex) {
+        rejoin.changesLost(fromIndex);
+        divergence.requestResync(
+                "CRITICAL: this node has changes that the cluster lacks, from entry %d on, after an older copy of a data directory or a power failure: its state is kept beside the database"
+                        .formatted(fromIndex));
+    }
+
+    // --- each second ----------------------------------------------------------------------------
+
+    /**
+     * Sends other members what is new, and compares the states: each second while one is linked.
+     */
+    void round() {
+        try {
+            if (config.isReportDue()) {
+                watch.execute(config::reportMembers);
+            }
+            if (isReportDue()) {
+                promptReports = Math.max(0, promptReports - 1);
+                watch.execute(this::publishReport);
+            }
+            divergence.compare();
+            if (verification.isOutvoted(voters)) {
+                divergence.requestResync(
+                        "the contents of this node's state differ from those of the majority as of entry "
+                                + verification.index());
+            }
+        } catch (RuntimeException e) {
+            LOG.error("the states of the nodes could not be compared; it is tried again", e);
+        }
+        if (reports.hasLinks()) {
+            nextRound.set(EXCHANGE_NANOS, System.nanoTime());
+        }
+    }
+
+    /** Whether this node has to say something else than at last, or has been silent for long. */
+    private boolean isReportDue() {
+        MemberReport last = announced;
+        return promptReports > 0
+                || System.nanoTime() - announcedNanos >= REPORT_NANOS
+                || last.timeMillis() == null
+                || !last.equals(ownReport(last.timeMillis()));
+    }
+
+    private void publishReport() {
+        try {
+            MemberReport report = ownReport(System.currentTimeMillis());
+            announced = report;
+            announcedNanos = System.nanoTime();
+            links.accept(REPORT_KEY, StatusJson.bytes(report));
+        } catch (RuntimeException e) {
+            LOG.error("the report of this node was not sent to the other nodes", e);
+        }
+    }
+
+    /** Others show this member as online by its quorum, so that news does not wait for a round. */
+    void publishNewQuorum() {
+        if (!Boolean.valueOf(sequencer.isQuorate()).equals(announced.quorate())) {
+            publishReport();
+        }
+    }
+
+    /** Replaces a wrong state by that of another member. */
+    private final class Resync implements Divergence.Remedy {
+        @Override
+        public void publish(byte[] value) {
+            links.accept(CHECKSUMS_KEY, value);
+        }
+
+        @Override
+        public void resync() {
+            rejoin.begin();
+        }
+
+        @Override
+        public boolean isMajorityElsewhere() {
+            return 2 * voters.stream().filter(reports::isOnline).count() > voters.size();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package org.jpmxcfs.fuse.cluster.stopped;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
+import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.NodeRecord;
+import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.Member.Kind;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.transport.raft.node.LinkIdentity;
+
+/**
+ * Makes a new cluster of one stopped member, after the majority of its cluster was lost. The caller
+ * holds the lock of the data directory.
+ *
+ * @param old the member in its lost cluster
+ * @param lastIndex the newest entry of its journal; all up to it are kept
+ * @param committedIndex the newest one that a majority is known to have had
+ */
+public record ForcedNewCluster(
+        DataDirectory data, ClusterIdentity old, long lastIndex, long committedIndex) {
+    /** Checks that it is possible, and changes nothing. */
+    public static ForcedNewCluster of(DataDirectory data) throws IOException {
+        if (!NodeState.isMember(data)) {
+            throw new UserException(
+                    "%s: this node is in no cluster, so there is none to recover; if an earlier recovery was interrupted, run 'jpmxcfs cluster leave --to-local', then 'jpmxcfs cluster create NAME'"
+                            .formatted(data));
+        }
+        ClusterFiles files = ClusterFiles.in(data);
+        ClusterIdentity old = files.load();
+        if (old.kind() != Kind.NODE) {
+            throw new UserException(
+                    "this member cannot serve Proxmox: take its tree to a node with 'jpmxcfs db export', see 'The cluster died' in docs/emergency.md");
+        }
+        files.requireTree();
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+            return new ForcedNewCluster(
+                    data,
+                    old,
+                    journal.lastIndex(),
+                    OpenPast.finalEntries(journal, data).lastIndex());
+        }
+    }
+
+    /**
+     * Leaves the old cluster and makes the new one; {@code notices} receives reports of repairs.
+     */
+    public void carryOut(Consumer<String> notices) throws IOException {
+        ClusterFiles files = ClusterFiles.in(data);
+        // Without these files the node can no longer take part in the old cluster.
+        Path kept = DatedCopy.nameOf(files.directory(), Instant.now());
+        NodeRecord.change(data, now -> now.leaving(data, kept));
+        LinkIdentity link = old.link();
+        try {
+            Member self =
+                    new Member(link.nodeId(), link.nodeName(), old.address(), old.port(), true);
+            NewCluster.ofStoppedNode(data, self, List.of(), true, old.clusterName(), notices);
+        } catch (IOException e) {
+            throw new UserException(
+                    "%s; remove the cause, rename %s back to %s, and run this again"
+                            .formatted(FailureText.of(e), kept, files.directory().getFileName()),
+                    e);
+        }
+    }
+}

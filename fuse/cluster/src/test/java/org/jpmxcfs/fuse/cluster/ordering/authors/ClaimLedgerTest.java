@@ -1,0 +1,214 @@
+package org.jpmxcfs.fuse.cluster.ordering.authors;
+
+import static org.jpmxcfs.fuse.cluster.ordering.authors.ReportingNodes.ALICE;
+import static org.jpmxcfs.fuse.cluster.ordering.authors.ReportingNodes.BOB;
+import static org.jpmxcfs.fuse.cluster.ordering.authors.ReportingNodes.WORKER;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportingNodes.Node;
+import org.jpmxcfs.fuse.status.AuthorStatus.State;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.MalformedException;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.history.LateAuthor.Source;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClaimLedgerTest {
+    private ReportingNodes cluster;
+    private Node one;
+    private Node two;
+    private Node three;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        cluster = new ReportingNodes(directory);
+        one = cluster.all.get(0);
+        two = cluster.all.get(1);
+        three = cluster.all.get(2);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        cluster.close();
+    }
+
+    @Test
+    void shouldNameTheStepsOfEachNodeOnceAndNoEntryInBetween() throws Exception {
+        long start = three.stored.lastIndex();
+        one.save(ALICE, "user.cfg", "a");
+        one.change(WORKER, new Mutation.Create(Location.of("authkey.pub")));
+        one.save(ALICE, "storage.cfg", "b");
+        two.save(BOB, "user.cfg", "c");
+
+        assertEquals(
+                List.of(
+                        new LateAuthor(start + 1, start + 3, 1, ALICE, Source.REPORT),
+                        new LateAuthor(start + 5, start + 7, 1, ALICE, Source.REPORT)),
+                three.read(one));
+        assertEquals(
+                List.of(new LateAuthor(start + 8, start + 10, 2, BOB, Source.REPORT)),
+                three.read(two));
+        assertEquals(List.of(), three.read(one));
+    }
+
+    @Test
+    void shouldNameEachLoggedRequestAsItsOriginDoes() throws Exception {
+        // given two requests with the same text, the second with two saves
+        long start = one.stored.lastIndex();
+        for (String text : List.of("a", "b", "c")) {
+            one.save(WORKER, "user.cfg", text);
+        }
+        assertEquals(
+                List.of(new LateAuthor(start + 1, start + 9, 1, WORKER, Source.REPORT)),
+                two.read(one));
+        assertEquals(List.of(1), two.ledger.awaitedNodes());
+
+        // when
+        one.logRequest(start + 1, start + 3, ALICE);
+        one.logRequest(start + 4, start + 9, ALICE);
+
+        // then
+        List<LateAuthor> requests =
+                List.of(
+                        new LateAuthor(start + 1, start + 3, 1, ALICE),
+                        new LateAuthor(start + 4, start + 9, 1, ALICE));
+        assertEquals(requests, two.read(one));
+        assertEquals(List.of(), two.ledger.awaitedNodes());
+        assertEquals(requests, three.read(one).subList(1, 3));
+    }
+
+    @Test
+    void shouldNotTakeAClaimForAnotherStepWithTheSameVersion() throws Exception {
+        // given a report from a history that the cluster has discarded
+        one.isConnected = false;
+        one.save(ALICE, "user.cfg", "a");
+        cluster.seconds++;
+        Location temporary = Location.of("user.cfg.tmp.70");
+        two.append(1, Author.UNKNOWN, new Mutation.Create(temporary));
+        three.append(1, Author.UNKNOWN, new Mutation.Create(Location.of("other")));
+
+        assertEquals(List.of(), two.read(one));
+        assertEquals(List.of(), three.read(one));
+    }
+
+    @Test
+    void shouldLetANodeClaimOnlyItsOwnSteps() throws Exception {
+        one.save(ALICE, "user.cfg", "a");
+
+        three.ledger.receive(2, Optional.of(one.report()));
+
+        assertEquals(List.of(), three.ledger.takeAuthors());
+    }
+
+    @Test
+    void shouldHaveNothingToDoWhileOnlyServicesWrite() throws Exception {
+        for (String directory : List.of("ha", "priv", "priv/lock")) {
+            one.change(WORKER, new Mutation.MakeDirectory(Location.of(directory)));
+        }
+        two.read(one);
+        List<String> wakeUps = new ArrayList<>();
+        cluster.all.forEach(node -> node.ledger.onChange(() -> wakeUps.add("node" + node.id)));
+
+        one.change(WORKER, new Mutation.MakeDirectory(Location.of("priv/lock/domain-ha")));
+        one.save(WORKER, "ha/manager_status", "{}");
+        one.save(WORKER, "ha/crm_commands", "\n");
+
+        assertFalse(one.ledger.hasNews());
+        assertEquals(List.of(), wakeUps);
+    }
+
+    @Test
+    void shouldTellWhyANodeNamesNobody() throws Exception {
+        assertEquals(State.NONE, two.ledger.stateOf(1));
+
+        one.save(Author.UNKNOWN, "user.cfg", "a");
+        two.read(one);
+        cluster.nanos.addAndGet(ClaimLedger.CLAIM_NANOS_MAX);
+        assertEquals(State.REPORTING, two.ledger.stateOf(1));
+
+        one.save(ALICE, "user.cfg", "b");
+        assertEquals(State.REPORTING, two.ledger.stateOf(1));
+        cluster.nanos.addAndGet(ClaimLedger.CLAIM_NANOS_MAX);
+        assertEquals(State.SILENT, two.ledger.stateOf(1));
+        assertEquals(List.of(), two.ledger.awaitedNodes());
+
+        assertEquals(ALICE, two.read(one).get(0).by());
+        assertEquals(State.REPORTING, two.ledger.stateOf(1));
+
+        two.ledger.receive(1, Optional.of(one.ledger.takeReport(false)));
+        assertEquals(State.STOPPED, two.ledger.stateOf(1));
+    }
+
+    @Test
+    void shouldKeepItsClaimsAcrossARestartAndPublishThemAgainIfTheyAreLost() throws Exception {
+        // given
+        StatusEntries entries = new StatusEntries("node1", () -> 0);
+        try (AuthorExchange first = new AuthorExchange(one.ledger, late -> {})) {
+            first.start(new ReportStore.OfDaemon(entries));
+            one.save(ALICE, "user.cfg", "a");
+            awaitClaims(entries, 3);
+        }
+        assertFalse(published(entries).orElseThrow().isRunning());
+
+        // when
+        one.restart();
+        one.save(BOB, "user.cfg", "b");
+        try (AuthorExchange second = new AuthorExchange(one.ledger, late -> {})) {
+            second.start(new ReportStore.OfDaemon(entries));
+            awaitClaims(entries, 6);
+            entries.set(AuthorReport.KEY, new byte[0]);
+            second.refresh();
+
+            // then
+            awaitClaims(entries, 6);
+        }
+    }
+
+    @Test
+    void shouldIgnoreAMalformedReportAndReadTheOthers() throws Exception {
+        one.save(ALICE, "user.cfg", "a");
+        two.save(BOB, "user.cfg", "b");
+        StatusEntries entries = new StatusEntries("node3", () -> 0);
+        entries.receive("node1", AuthorReport.KEY, Names.toBytes("no report"));
+        entries.receive("node2", AuthorReport.KEY, two.report().encode());
+        List<Author> named = new CopyOnWriteArrayList<>();
+
+        try (AuthorExchange exchange =
+                new AuthorExchange(three.ledger, late -> named.add(late.by()))) {
+            exchange.start(new ReportStore.OfDaemon(entries));
+
+            Until.holds("named", () -> named.equals(List.of(BOB)));
+            List<String> remarks = exchange.status(node -> true).orElseThrow().remarks();
+            assertEquals(1, remarks.size());
+            assertTrue(remarks.get(0).startsWith("no observer of this version runs on node1,"));
+        }
+    }
+
+    private static void awaitClaims(StatusEntries entries, int count) {
+        Until.holds(
+                count + " claims",
+                () -> published(entries).filter(last -> last.claims().size() == count).isPresent());
+    }
+
+    private static Optional<AuthorReport> published(StatusEntries entries)
+            throws MalformedException {
+        Optional<byte[]> value = entries.get("", AuthorReport.KEY);
+        return value.isEmpty() ? Optional.empty() : Optional.of(AuthorReport.decode(value.get()));
+    }
+}

@@ -1,0 +1,193 @@
+package org.jpmxcfs.fuse.cluster.ordering.corosync;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.transport.corosync.sync.MemoryTree;
+import org.jpmxcfs.transport.corosync.wire.FileChange;
+import org.jpmxcfs.transport.corosync.wire.WireRow;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real tree beside one that follows the rules of pmxcfs to the letter. */
+class FollowedTreeTest {
+    private static final int CHANGES = 4_000;
+    private static final int SECONDS = 1_700_000_000;
+    private static final List<String> PATHS =
+            List.of(
+                    "f",
+                    "g",
+                    "d",
+                    "e",
+                    "d/f",
+                    "d/e",
+                    "d/e/f",
+                    "priv/lock/l",
+                    "priv/lock/l/f",
+                    "nodes/a/qemu-server/100.conf",
+                    "nodes/a/qemu-server/100.conf.tmp",
+                    "nodes/b/qemu-server/100.conf",
+                    "nodes/b/lxc/100.conf",
+                    "nodes/b/lxc/101.conf");
+
+    @TempDir private Path directory;
+    private StoredNode node;
+    private GroupState state;
+    private FollowedTree tree;
+    private MemoryTree twin;
+
+    @BeforeEach
+    void open() throws Exception {
+        node = StoredNode.open(directory.resolve("data"));
+        state =
+                new GroupState(
+                        node.materializer,
+                        new ClaimLedger("node1", node.materializer, System::nanoTime),
+                        new JoiningTree(node.data(), node.journal, node.materializer),
+                        () -> false);
+        tree = new FollowedTree(node.journal, state);
+        WireRow root = state.row(0);
+        twin = new MemoryTree(root.version(), root.writer(), root.mtime());
+        for (String path :
+                List.of(
+                        "priv",
+                        "priv/lock",
+                        "nodes",
+                        "nodes/a",
+                        "nodes/a/qemu-server",
+                        "nodes/b",
+                        "nodes/b/qemu-server",
+                        "nodes/b/lxc")) {
+            apply(FileChange.makeDirectory(path));
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        node.close();
+    }
+
+    @Test
+    void shouldBecomeWhatThatOfPmxcfsBecomes() {
+        // given
+        long seed = TestSeed.get();
+        Random random = new Random(seed);
+
+        // when
+        for (int i = 0; i < CHANGES; i++) {
+            FileChange change = change(random);
+            boolean isDone = twin.apply(1 + i % 3, SECONDS + i, change) >= 0;
+            Outcome outcome = tree.apply(1 + i % 3, SECONDS + i, Author.UNKNOWN, change);
+
+            // then
+            String what = "seed " + seed + ", change " + i + ": " + change;
+            assertEquals(isDone, outcome.isDone(), what);
+            assertEquals(twin.index(), state.index(), what);
+        }
+        assertArrayEquals(twin.checksum(), state.checksum().get(), "seed " + seed);
+    }
+
+    @Test
+    void shouldFillItsJournalWithoutAChangeOfTheTree() {
+        // given
+        long wanted = node.lastIndex() + 2_500;
+        int rounds = 1;
+
+        // when
+        while (!tree.fillJournal(wanted)) {
+            rounds++;
+        }
+
+        // then
+        assertEquals(3, rounds, "others get their turn");
+        assertEquals(wanted, node.lastIndex());
+        assertEquals(twin.index(), state.index());
+    }
+
+    @Test
+    void shouldGiveAnEmptyFileThatIsCutToALengthASizeAndNoContent() {
+        // given
+        apply(FileChange.create("f"));
+
+        // when
+        apply(FileChange.write("f", 100, new byte[0], true));
+
+        // then
+        WireRow row = twin.row(twin.index().inode(twin.index().count() - 1));
+        assertEquals(100, row.size());
+        assertEquals(0, row.data().length);
+        assertEquals(twin.index(), state.index());
+        assertArrayEquals(twin.checksum(), state.checksum().get());
+        assertEquals(100, node.materializer.tree().find("f").size());
+
+        // when it gets a content, which ends where that ends
+        apply(FileChange.write("f", 1, new byte[] {7}, false));
+
+        // then
+        assertEquals(2, node.materializer.tree().find("f").size());
+        assertEquals(twin.index(), state.index());
+    }
+
+    @Test
+    void shouldCutBehindAWriteThatSaysSo() {
+        // given
+        apply(FileChange.create("f"));
+        apply(FileChange.write("f", 0, new byte[50], false));
+
+        // when
+        apply(FileChange.write("f", 10, new byte[] {1, 2}, true));
+
+        // then
+        assertEquals(12, node.materializer.tree().find("f").size());
+        assertEquals(twin.index(), state.index());
+    }
+
+    private void apply(FileChange change) {
+        assertTrue(twin.apply(1, SECONDS, change) >= 0, change::toString);
+        Outcome outcome = tree.apply(1, SECONDS, Author.UNKNOWN, change);
+        assertTrue(outcome.isDone(), () -> change + ": " + outcome);
+    }
+
+    // Names of guests are files: pmxcfs loses sight of a guest where they are not.
+    private static FileChange change(Random random) {
+        String path = path(random);
+        boolean isFile = path.contains(".");
+        return switch (random.nextInt(10)) {
+            case 0, 1 -> FileChange.create(path);
+            case 2 -> isFile ? FileChange.create(path) : FileChange.makeDirectory(path);
+            case 3 -> FileChange.delete(path);
+            case 4 -> FileChange.rename(path, target(path, random));
+            case 5 -> FileChange.rename(isFile ? "d/new" : path, "e");
+            case 6 -> FileChange.setMtime(path, SECONDS + random.nextInt(CHANGES));
+            default ->
+                    FileChange.write(
+                            path,
+                            random.nextInt(3) * 50L,
+                            new byte[random.nextInt(3) * 40],
+                            random.nextBoolean());
+        };
+    }
+
+    // Never into itself, which no kernel asks for.
+    private static String target(String path, Random random) {
+        if (path.contains(".")) {
+            return path(random);
+        }
+        return path.equals("d") ? "g" : "d/new";
+    }
+
+    private static String path(Random random) {
+        return PATHS.get(random.nextInt(PATHS.size()));
+    }
+}

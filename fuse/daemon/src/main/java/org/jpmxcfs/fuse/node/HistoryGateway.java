@@ -1,0 +1,244 @@
+package org.jpmxcfs.fuse.node;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.LinkRequests;
+import org.jpmxcfs.fuse.control.LinkRequests.Checked;
+import org.jpmxcfs.fuse.control.LinkRequests.Report;
+import org.jpmxcfs.fuse.control.LinkRequests.Role;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.control.StartingException;
+import org.jpmxcfs.fuse.machine.logging.LogSetup;
+import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
+
+/**
+ * What the daemon asks of its history process, and how long each question may wait. A thread of the
+ * mount only ever gets the last answer.
+ */
+final class HistoryGateway implements AutoCloseable {
+    /** A start costs seconds of processor time, which a daemon that ends soon is spared. */
+    private static final Duration START_AFTER = Duration.ofSeconds(20);
+
+    /** For a start on a busy machine. */
+    private static final Duration READY_WITHIN = Duration.ofSeconds(30);
+
+    /** The launcher waits 2 s for a command, and the tab as long for its answer. */
+    private static final Duration BRIEFLY = Duration.ofMillis(1_800);
+
+    /** For the start, and again for the answer: both are within the limit of the request. */
+    private static final Duration VIEW_WITHIN = Duration.ofSeconds(7);
+
+    private static final Duration CHECK_WITHIN = Duration.ofSeconds(5);
+
+    /** What systemd and the launcher have meant for the daemon alone. */
+    private static final List<String> OWN_VARIABLES =
+            List.of(
+                    "NOTIFY_SOCKET",
+                    "LISTEN_PID",
+                    "LISTEN_FDS",
+                    "LISTEN_FDNAMES",
+                    "JPMXCFS_GUARD_FD");
+
+    private final NodeConfig config;
+    private final HistorySupervisor supervisor;
+
+    /**
+     * A gateway whose process is not started yet.
+     *
+     * @param startIndex the applied index before clients can change anything
+     * @param forChild answers the requests of the process
+     */
+    HistoryGateway(NodeConfig config, long startIndex, Handlers forChild) {
+        this.config = config;
+        LinkRequests.Begin begin =
+                new LinkRequests.Begin(
+                        config.nodeName(),
+                        config.data().path().toAbsolutePath().toString(),
+                        config.place().toString(),
+                        role(config),
+                        startIndex,
+                        LogSetup.usesSystemLog(),
+                        ServiceNotice.isAwaited(),
+                        options(config.services()));
+        supervisor =
+                new HistorySupervisor(
+                        changed -> HistoryChild.start(command(), begin, forChild, changed),
+                        HistorySupervisor.Times.USUAL);
+    }
+
+    private static Role role(NodeConfig config) {
+        if (config.mount().isPresent()) {
+            return Role.NODE;
+        }
+        return config.observed().isPresent() ? Role.OBSERVER : Role.WITHOUT_MOUNT;
+    }
+
+    private static LinkRequests.Options options(NodeConfig.Services wanted) {
+        return new LinkRequests.Options(
+                wanted.web().map(address -> address.getAddress().getHostAddress()).orElse(""),
+                wanted.web().map(InetSocketAddress::getPort).orElse(0),
+                wanted.baseline().map(Path::toAbsolutePath).map(Path::toString).orElse(""),
+                wanted.syslog().map(Path::toAbsolutePath).map(Path::toString).orElse(""),
+                wanted.dailyMail().map(LocalTime::toString).orElse(""));
+    }
+
+    /**
+     * The launcher sets the limits, and finds Java and the jars that are installed now. The process
+     * inherits no descriptor but its standard streams.
+     */
+    private static ProcessBuilder command() throws UserException {
+        String launcher = System.getProperty("jpmxcfs.launcher");
+        if (launcher == null) {
+            throw new UserException("the daemon was not started through the jpmxcfs launcher");
+        }
+        ProcessBuilder builder =
+                new ProcessBuilder(launcher, "--history-process")
+                        .directory(new File("/"))
+                        .redirectError(
+                                LogSetup.usesSystemLog()
+                                        ? ProcessBuilder.Redirect.DISCARD
+                                        : ProcessBuilder.Redirect.INHERIT);
+        OWN_VARIABLES.forEach(builder.environment()::remove);
+        return builder;
+    }
+
+    void start() {
+        supervisor.startAfter(isNeededAtOnce() ? Duration.ZERO : START_AFTER);
+    }
+
+    private boolean isNeededAtOnce() {
+        NodeConfig.Services wanted = config.services();
+        return wanted.web().isPresent()
+                || wanted.syslog().isPresent()
+                || wanted.baseline().isPresent();
+    }
+
+    /** Waits for the services that options ask for, and returns why one is missing. */
+    Optional<String> awaitServices() {
+        if (!isNeededAtOnce()) {
+            return Optional.empty();
+        }
+        try {
+            supervisor.require(READY_WITHIN);
+            return Optional.ofNullable(report(Duration.ZERO).web())
+                    .map(NodeStatus.Server::trouble)
+                    .filter(trouble -> !trouble.isEmpty());
+        } catch (IOException missing) {
+            return Optional.of(missing.getMessage());
+        }
+    }
+
+    // --- requests of the socket -----------------------------------------------------------------
+
+    /** Passes these requests of the daemon's socket on. */
+    void addRelays(Handlers socket) {
+        socket.relay("run", this::run);
+        socket.relay("update-view", this::updateView);
+        for (String name : List.of("tab-changes", "tab-blame", "tab-undo", "tab-findings")) {
+            socket.relay(name, line -> supervisor.relay(line, BRIEFLY));
+        }
+    }
+
+    private byte[] relay(byte[] line, Duration limit) throws IOException {
+        return supervisor.require(limit).relay(line, limit);
+    }
+
+    /** Starts no process: a command that already has its own Java can update the view itself. */
+    private byte[] updateView(byte[] line) throws IOException {
+        if (!supervisor.isRunning()) {
+            throw new RefusedException("the history process does not run", "");
+        }
+        return relay(line, VIEW_WITHIN);
+    }
+
+    private byte[] run(byte[] line) throws IOException {
+        if (supervisor.ready().isEmpty()) {
+            supervisor.require(BRIEFLY);
+            throw new StartingException(); // the launcher's time is used up, so it asks again
+        }
+        return relay(line, BRIEFLY);
+    }
+
+    Request.WebAddress allowLogin(String codeHash, Author user) throws IOException {
+        if (config.services().web().isEmpty()) {
+            throw new RefusedException(
+                    "the daemon serves no web UI", "start it with the option --web");
+        }
+        return supervisor.require(READY_WITHIN).ask(new LinkRequests.Admit(codeHash, user));
+    }
+
+    // --- status and findings --------------------------------------------------------------------
+
+    NodeStatus.HistoryProcess status() {
+        return supervisor.status();
+    }
+
+    /** Asks for a report, and returns the newest one after {@code wait} at most. */
+    Report report(Duration wait) {
+        Optional<Report> report = supervisor.ready().flatMap(child -> child.report(wait));
+        String trouble = status().trouble();
+        return report.filter(any -> trouble.isEmpty()).orElseGet(() -> withoutProcess(trouble));
+    }
+
+    private Report withoutProcess(String trouble) {
+        NodeConfig.Services wanted = config.services();
+        return new Report(
+                "",
+                "",
+                wanted.baseline()
+                        .map(path -> new NodeStatus.Baseline(path.toString(), null, trouble))
+                        .orElse(null),
+                wanted.syslog()
+                        .map(path -> new NodeStatus.Audit(path.toString(), 0, trouble))
+                        .orElse(null),
+                wanted.web().map(address -> new NodeStatus.Server("", trouble)).orElse(null),
+                wanted.dailyMail()
+                        .map(time -> new NodeStatus.Mail(time.toString(), trouble))
+                        .orElse(null));
+    }
+
+    /** The number of findings of {@code check}, within some seconds; 0 before the first result. */
+    long countFindings() {
+        supervisor.awaitStart(CHECK_WITHIN);
+        return supervisor
+                .ready()
+                .flatMap(child -> child.check(CHECK_WITHIN))
+                .map(Checked::count)
+                .orElse(0L);
+    }
+
+    /** Why the last check has failed, if it has. */
+    Optional<String> checkTrouble() {
+        return supervisor
+                .ready()
+                .map(HistoryChild::checkTrouble)
+                .filter(trouble -> !trouble.isEmpty())
+                .map(trouble -> "the configuration cannot be checked: " + trouble);
+    }
+
+    /** The findings of the last check as JSON. Starts the next check, and does not wait for it. */
+    Optional<byte[]> lastFindings() {
+        supervisor.startSoon();
+        return supervisor
+                .ready()
+                .flatMap(child -> child.check(Duration.ZERO))
+                .map(checked -> checked.json().getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void close() {
+        supervisor.close();
+    }
+}

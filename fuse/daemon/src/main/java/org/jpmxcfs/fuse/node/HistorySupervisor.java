@@ -1,0 +1,247 @@
+package org.jpmxcfs.fuse.node;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jpmxcfs.fuse.control.StartingException;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.RefusedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a history process running: starts it, kills it when it stops answering, and starts it again
+ * after growing pauses. Any thread may call.
+ *
+ * <p>The kernel kills the process when the thread that started it ends. So only the supervisor's
+ * own thread starts it.
+ */
+final class HistorySupervisor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistorySupervisor.class);
+
+    private static final String MISSING =
+            "; until it is back, the web UI, the History tab, syslog and mail are off";
+
+    /**
+     * The times of the supervision.
+     *
+     * @param probeEvery between two questions to an idle process
+     * @param silentAfter without an answer: {@code health} warns, and requests are refused
+     * @param killedAfter without an answer; twice as long while the process starts
+     * @param firstPause before a restart; it doubles with each failure
+     * @param longestPause also the time after which a process counts as stable again
+     */
+    record Times(
+            Duration probeEvery,
+            Duration silentAfter,
+            Duration killedAfter,
+            Duration firstPause,
+            Duration longestPause) {
+        static final Times USUAL =
+                new Times(
+                        Duration.ofMinutes(3),
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(45),
+                        Duration.ofSeconds(1),
+                        Duration.ofMinutes(5));
+    }
+
+    /** Starts a process. */
+    @FunctionalInterface
+    interface Starter {
+        /**
+         * Returns without waiting for an answer.
+         *
+         * @param changed runs when the process is ready, and when it has ended
+         */
+        HistoryChild start(Runnable changed) throws IOException;
+    }
+
+    private final Starter starter;
+    private final Times times;
+    private final BackgroundTask task;
+
+    private volatile Optional<HistoryChild> child = Optional.empty();
+    private volatile String failure = ""; // of the last process, until the next one has started
+    private final AtomicLong failures = new AtomicLong();
+    private volatile boolean isStopping;
+    private volatile long warmProcessId; // of the last process that answered a relay; 0 for none
+
+    // Used by the thread only.
+    private Duration pause;
+    private long startNanos = System.nanoTime(); // of the running process, or of the next one
+    private long probeNanos; // when the next probe is due
+
+    HistorySupervisor(Starter starter, Times times) {
+        this.starter = starter;
+        this.times = times;
+        this.pause = times.firstPause();
+        this.task =
+                new BackgroundTask(
+                        "history-process",
+                        times.longestPause().toNanos(),
+                        this::supervise,
+                        (reason, cause) -> LOG.error("no history process: {}", reason, cause));
+    }
+
+    /** Starts the process after a delay, or as soon as a request needs it. */
+    void startAfter(Duration delay) {
+        task.startAfter(delay.toNanos());
+    }
+
+    /** Ends the delay of the first start, but not the pause after a failure. */
+    void startSoon() {
+        if (child.isEmpty()) {
+            task.wake();
+        }
+    }
+
+    private long supervise() {
+        if (isStopping) {
+            return BackgroundTask.UNTIL_WOKEN;
+        }
+        if (child.isEmpty()) {
+            return startIfDue();
+        }
+        HistoryChild running = child.get();
+        if (running.hasEnded()) {
+            return failed(running.kill());
+        }
+        long limitNanos = times.killedAfter().toNanos() * (running.isReady() ? 1 : 2);
+        if (running.silenceNanos() >= limitNanos) {
+            running.kill();
+            return failed("was killed after %d s without an answer".formatted(seconds(limitNanos)));
+        }
+        if (running.isReady()) {
+            failure = "";
+            probeIfDue(running);
+        }
+        return Math.min(times.probeEvery().toNanos(), limitNanos - running.silenceNanos());
+    }
+
+    /** A probe wakes threads of both processes, so an idle node gets few. */
+    private void probeIfDue(HistoryChild running) {
+        if (System.nanoTime() - probeNanos >= 0) {
+            probeNanos = System.nanoTime() + times.probeEvery().toNanos();
+            running.probe();
+        }
+    }
+
+    private long startIfDue() {
+        long leftNanos = startNanos - System.nanoTime();
+        if (leftNanos > 0) {
+            return leftNanos;
+        }
+        startNanos = System.nanoTime();
+        probeNanos = startNanos;
+        try {
+            child = Optional.of(starter.start(task::wake));
+            return 0;
+        } catch (IOException e) {
+            return failed("cannot be started: " + FailureText.of(e));
+        }
+    }
+
+    private long failed(String how) {
+        if (System.nanoTime() - startNanos > times.longestPause().toNanos()) {
+            pause = times.firstPause();
+        }
+        LOG.warn("the history process {}; the next start is in {} s", how, pause.toSeconds());
+        failure = "the history process " + how;
+        failures.incrementAndGet();
+        child = Optional.empty();
+        long pauseNanos = pause.toNanos();
+        startNanos = System.nanoTime() + pauseNanos;
+        pause = Duration.ofNanos(Math.min(2 * pauseNanos, times.longestPause().toNanos()));
+        return pauseNanos;
+    }
+
+    private static long seconds(long nanos) {
+        return TimeUnit.NANOSECONDS.toSeconds(nanos);
+    }
+
+    /** Whether a process exists. It may still be starting. */
+    boolean isRunning() {
+        return child.isPresent();
+    }
+
+    /** The process, if it has started and has not ended. It may be frozen. */
+    Optional<HistoryChild> ready() {
+        return child.filter(running -> running.isReady() && !running.hasEnded());
+    }
+
+    /** Starts the process at the first need, and waits until it is ready or has failed. */
+    void awaitStart(Duration limit) {
+        startSoon();
+        Polling.await(limit, () -> ready().isPresent() || !trouble().isEmpty());
+    }
+
+    /**
+     * The process, for a request. Starts it at the first need.
+     *
+     * @throws StartingException if it is still starting after {@code wait}
+     * @throws RefusedException if it has failed, or does not answer
+     */
+    HistoryChild require(Duration wait) throws IOException {
+        awaitStart(wait);
+        String trouble = trouble();
+        if (!trouble.isEmpty()) {
+            throw new RefusedException(trouble, "see 'jpmxcfs health'");
+        }
+        return ready().orElseThrow(StartingException::new);
+    }
+
+    /**
+     * Passes a request to the process. Its start and its answer share one time limit.
+     *
+     * @throws StartingException also if the first answer of a process is late: it loads classes
+     */
+    byte[] relay(byte[] request, Duration limit) throws IOException {
+        long beginNanos = System.nanoTime();
+        HistoryChild running = require(limit);
+        try {
+            byte[] reply = running.relay(request, limit.minusNanos(System.nanoTime() - beginNanos));
+            warmProcessId = running.pid();
+            return reply;
+        } catch (SocketTimeoutException late) {
+            throw warmProcessId == running.pid() ? late : new StartingException();
+        }
+    }
+
+    /** Why the process does not work; empty while it does, and until its first start is over. */
+    private String trouble() {
+        return ready().map(HistoryChild::silenceNanos)
+                .map(
+                        nanos ->
+                                nanos < times.silentAfter().toNanos()
+                                        ? ""
+                                        : "the history process has not answered for %d s"
+                                                .formatted(seconds(nanos)))
+                .orElse(failure);
+    }
+
+    NodeStatus.HistoryProcess status() {
+        String trouble = trouble();
+        return new NodeStatus.HistoryProcess(
+                child.map(HistoryChild::pid).orElse(0L),
+                failures.get(),
+                trouble.isEmpty() ? "" : trouble + MISSING);
+    }
+
+    /** Lets the process finish for some seconds, then kills it. */
+    @Override
+    public void close() {
+        isStopping = true;
+        if (trouble().isEmpty()) {
+            ready().ifPresent(HistoryChild::askToStop);
+        }
+        task.close();
+        child.ifPresent(HistoryChild::kill);
+    }
+}

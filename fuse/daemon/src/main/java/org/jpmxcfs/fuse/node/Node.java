@@ -1,0 +1,150 @@
+package org.jpmxcfs.fuse.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.OtherNodes;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running node. It consists of its storage, the engine for its changes, and services, of which
+ * the mount is one; they start in this order. A start that fails leaves nothing behind.
+ */
+public final class Node extends NodePart implements Mounted {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    private final long startMillis = System.currentTimeMillis();
+    private final NodeConfig config;
+    private final List<String> notices = new CopyOnWriteArrayList<>();
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private Optional<NodeMount> mount = Optional.empty();
+    private volatile NodeEngine engine;
+
+    private Node(NodeConfig config) {
+        this.config = config;
+    }
+
+    /**
+     * Starts a node; the mount answers when this returns.
+     *
+     * @throws UserException when something is missing, in use or damaged; nothing is left behind
+     *     then
+     */
+    public static Node start(NodeConfig config) throws UserException {
+        Node node = new Node(config);
+        try {
+            node.start();
+            return node;
+        } catch (IOException e) {
+            node.close();
+            throw e instanceof UserException known ? known : new UserException(e);
+        }
+    }
+
+    private synchronized void start() throws IOException {
+        if (config.mount().isPresent()) {
+            mount = Optional.of(new NodeMount(config, config.mount().get(), this::note));
+        }
+        Processes processes = started(new Processes());
+        DataDirLock lock = started(DataDirLock.take(config.data()));
+        if (mount.isPresent()) {
+            started(mount.get()).claim(lock);
+        } else {
+            lock.recordMountPoint(config.place());
+        }
+        NodeStorage storage = started(new NodeStorage(config, lock, this::note));
+        storage.open();
+        mount.ifPresent(at -> at.follow(storage.tree().listeners()));
+        engine = started(new NodeEngine(config, storage, this::note));
+        if (engine.isSingle()) {
+            OtherNodes others = new OtherNodes(storage.tree(), Names.ofText(config.nodeName()));
+            others.lines().forEach(this::note);
+            others.formerName()
+                    .ifPresent(
+                            former ->
+                                    note(
+                                            "all guests are those of %s, and this node is %s; if this host was renamed, run 'jpmxcfs node rename %1$s %2$s'"
+                                                    .formatted(
+                                                            Names.toText(former),
+                                                            config.nodeName())));
+        }
+        storage.prepareUpkeep(engine, this::evicted);
+        engine.begin();
+        started(storage.watch().start());
+        started(storage.retention().guardSpace());
+        engine.announce();
+        NodeServices services =
+                started(
+                        new NodeServices(
+                                config, startMillis, storage, engine, processes, this::note));
+        services.start(mount);
+        // Work that reads the journal must not delay clients: it begins after the mount and ends
+        // before it.
+        started(storage.retention()).start();
+        storage.beginAudit(engine);
+        engine.follow();
+        // A script may use the web UI at once. At a boot, Corosync must not wait for it.
+        if (!ServiceNotice.isAwaited()) {
+            services.awaitHistoryServices().ifPresent(notices::add); // it is logged already
+        }
+    }
+
+    private void note(String paragraph) {
+        LOG.warn(paragraph);
+        notices.add(paragraph);
+    }
+
+    /** Another process owns the data directory: a clean stop would write to its files. */
+    private void evicted() {
+        mount.ifPresent(NodeMount::detach);
+        Libc.exit(1);
+    }
+
+    /**
+     * What an administrator should know after the start: repairs, a paragraph for each, and files
+     * of a cluster in which this node takes no part; normally empty.
+     */
+    public List<String> notices() {
+        return List.copyOf(notices);
+    }
+
+    /**
+     * Why changes are refused, for people; empty while they are accepted. Waits some seconds for
+     * quorum.
+     */
+    public Optional<String> readOnlyReason() {
+        return engine.readOnlyReason();
+    }
+
+    @Override
+    public void awaitStop() throws UserException {
+        try {
+            if (mount.isPresent()) {
+                mount.get().awaitGone();
+            } else {
+                closing.await();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Stops all parts; what was acknowledged is on stable storage then. */
+    @Override
+    public void close() {
+        closing.countDown();
+        if (engine != null) {
+            engine.sequencer().prepareStop();
+        }
+        super.close();
+    }
+}

@@ -1,0 +1,434 @@
+package org.jpmxcfs.fuse.node;
+
+import com.fasterxml.jackson.core.JacksonException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jpmxcfs.fuse.audit.AuditTrail;
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.cluster.adoption.AdoptionTask;
+import org.jpmxcfs.fuse.cluster.membership.ClusterAuthority;
+import org.jpmxcfs.fuse.cluster.membership.StoredMember;
+import org.jpmxcfs.fuse.cluster.observer.ObservedNode;
+import org.jpmxcfs.fuse.cluster.ordering.Ordering;
+import org.jpmxcfs.fuse.cluster.ordering.ReplaceableSequencer;
+import org.jpmxcfs.fuse.cluster.ordering.SingleNode;
+import org.jpmxcfs.fuse.cluster.ordering.TreeState;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
+import org.jpmxcfs.fuse.cluster.ordering.corosync.CorosyncMember;
+import org.jpmxcfs.fuse.cluster.ordering.raft.ClusterMember;
+import org.jpmxcfs.fuse.cluster.switchover.EngineConversion;
+import org.jpmxcfs.fuse.cluster.switchover.SwitchoverAgent;
+import org.jpmxcfs.fuse.cluster.switchover.SwitchoverFiles;
+import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.StartDecision.Mode;
+import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.status.MemberList;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.fuse.status.ProgramVersion;
+import org.jpmxcfs.fuse.trial.TrialWatch;
+import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Member.Kind;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.LogLine;
+import org.jpmxcfs.transport.Sequencer;
+import org.jpmxcfs.transport.broadcast.NodeAddress;
+import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.ipc.LogOutbox;
+import org.jpmxcfs.transport.raft.node.RollbackDetector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What gives the changes of a node their order: the engine in use, and its replacement while the
+ * node runs. Also what a node sends to the others: status entries and lines of the cluster log.
+ */
+final class NodeEngine extends NodePart
+        implements SwitchoverAgent.Host, TrialWatch.Cluster, AuditTrail.Node {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeEngine.class);
+    private static final int PRIORITY_WARNING = 4;
+    private static final int PRIORITY_INFO = 6;
+    private static final long LOG_WAIT_MILLIS_MAX = 1_000;
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    private final NodeConfig config;
+    private final NodeStorage storage;
+    private final StatusEntries entries;
+    private final ReplaceableSequencer sequencer;
+    private final Optional<NodeMetrics> metrics;
+    private final LogOutbox outbox;
+    private final AtomicReference<MemberList> membership; // as last shown
+    private volatile Mode mode;
+    private volatile Optional<StoredMember> member; // of a cluster of its own engine
+    private final Object restoring = new Object(); // its files, while it is a member
+    private volatile Ordering ordering;
+    private volatile Runnable beforeNextEngine = () -> {};
+
+    /** It takes no changes before {@link #begin}. */
+    NodeEngine(NodeConfig config, NodeStorage storage, Consumer<String> notices)
+            throws IOException {
+        this.config = config;
+        this.storage = storage;
+        mode = storage.mode();
+        member = storage.member();
+        completeSwitchover(notices);
+        membership = new AtomicReference<>(MemberList.single(config.nodeName()));
+        entries = new StatusEntries(nodeName(), () -> System.nanoTime() / NANOS_PER_SECOND);
+        ordering = newOrdering(mode, member);
+        started(() -> ordering.close());
+        sequencer = new ReplaceableSequencer(ordering.sequencer());
+        metrics =
+                config.services().isMeasured()
+                        ? Optional.of(
+                                new NodeMetrics(
+                                        config.nodeName(),
+                                        ProgramVersion.current(),
+                                        storage.materializer()))
+                        : Optional.empty();
+        metrics.ifPresent(counted -> sequencer.onSubmit(counted::count));
+        outbox = started(new LogOutbox(sequencer));
+    }
+
+    private String nodeName() {
+        return Names.ofText(config.nodeName());
+    }
+
+    /** Begins to take part in the order. */
+    void begin() throws IOException {
+        ordering.begin(entries);
+        if (mode == Mode.SINGLE && storage.tree().isSealed()) {
+            // There are no other nodes to decide on an engine with.
+            sequencer.submit(new Mutation.Delete(Location.of(Tree.SEAL)), Processes.self());
+        }
+    }
+
+    /** Writes the start of this node to the cluster log. A member waits for quorum first. */
+    void announce() {
+        if (mode == Mode.MEMBER) {
+            ordering.awaitQuorum(); // not for Corosync, which may start only after this node
+        }
+        // The message is ordered, so what is served after it is no older than what this node served
+        // before it stopped. Without quorum only the old state is available.
+        Mutation.LogMessage message = logMessage(PRIORITY_INFO, "starting cluster log");
+        if (sequencer.submit(message, Processes.self()).refusal() == Refusal.NO_QUORUM) {
+            offer(message);
+        }
+    }
+
+    /** Begins with what changes the node's place in its cluster, and must not delay clients. */
+    void follow() {
+        if (mode == Mode.MEMBER) {
+            renewAuthority();
+            started(AdoptionTask.of(config.data(), nodeName(), patientFiles())).start();
+        }
+        if (member.filter(stored -> stored.identity().kind() != Kind.NODE).isPresent()) {
+            return; // Proxmox must not see it, and it is removed before the engine changes
+        }
+        if (mode == Mode.MEMBER || mode == Mode.COROSYNC) {
+            started(
+                            new SwitchoverAgent(
+                                    config.nodeName(),
+                                    config.data(),
+                                    storage.journal(),
+                                    storage.materializer(),
+                                    sequencer,
+                                    this))
+                    .start();
+        }
+        // A name server may be slow.
+        DaemonThreads.create("node-address", this::publishAddress).start();
+    }
+
+    private void publishAddress() {
+        NodeAddress.first(Libc.addresses(nodeName()))
+                .ifPresentOrElse(
+                        address -> entries.set("nodeip", Names.toBytes(address + '\0')),
+                        () ->
+                                LOG.info(
+                                        "no address of node {} is known; a cluster needs one: add"
+                                                + " 'ADDRESS {}' to /etc/hosts",
+                                        nodeName(),
+                                        nodeName()));
+    }
+
+    // --- for the other parts --------------------------------------------------------------------
+
+    /** Takes changes, whichever engine is in use. */
+    Sequencer sequencer() {
+        return sequencer;
+    }
+
+    /** Counts and times the changes; empty if no service uses them. */
+    Optional<NodeMetrics> metrics() {
+        return metrics;
+    }
+
+    /** Messages of this node for the cluster log. */
+    LogOutbox outbox() {
+        return outbox;
+    }
+
+    /** Whether only this node changes the tree. */
+    boolean isSingle() {
+        return mode == Mode.SINGLE && config.observed().isEmpty();
+    }
+
+    /**
+     * Whether the next process finds out which changes were made if this one is killed. The changes
+     * of a Corosync cluster have no numbers that nodes of pmxcfs would remember.
+     */
+    boolean remembersChanges() {
+        return mode == Mode.SINGLE || mode == Mode.MEMBER;
+    }
+
+    /** Sets what runs before another engine takes over while the node runs. */
+    void beforeNextEngine(Runnable action) {
+        beforeNextEngine = action;
+    }
+
+    /** The tree's files, whose changes wait for the cluster. */
+    SequencedFiles patientFiles() {
+        return storage.files(sequencer).patiently(LockSupport::parkNanos);
+    }
+
+    /** Writes the files that make the node a member, if they are missing. */
+    void restoreMembership() throws IOException {
+        synchronized (restoring) {
+            if (member.isPresent()) {
+                member.get().restore(config.data());
+            }
+        }
+    }
+
+    /**
+     * The members. They stay as they were while another engine takes over, and the version goes on.
+     */
+    MemberList membership() {
+        boolean isChanging = sequencer.holds();
+        return membership.updateAndGet(
+                last -> {
+                    MemberList now = ordering.membership();
+                    boolean isKept =
+                            last.cluster() != null && (isChanging || now.cluster() == null);
+                    return isKept ? last : now.after(last);
+                });
+    }
+
+    /** At most so many lines of the cluster log, the newest first. */
+    List<LogLine> newestLogLines(int count) {
+        return ordering.log()
+                .map(lines -> lines.subList(0, Math.min(count, lines.size())))
+                .orElseGet(() -> storage.tree().clusterLog().newest(count));
+    }
+
+    /**
+     * Why changes are refused, for people; empty while they are accepted. Waits some seconds for
+     * quorum.
+     */
+    Optional<String> readOnlyReason() {
+        if (mode == Mode.COROSYNC) {
+            ordering.awaitQuorum();
+        }
+        if (isQuorate()) {
+            return Optional.empty();
+        }
+        String trouble = ordering.status().inCluster().map(OrderStatus.Cluster::trouble).orElse("");
+        return Optional.of(
+                "read-only: " + (trouble.isEmpty() ? noQuorum(mode, clusterName()) : trouble));
+    }
+
+    /** Serving alone is no advice: a Raft member must join again, and another tree may be lost. */
+    static String noQuorum(Mode mode, String cluster) {
+        String remedy =
+                mode == Mode.MEMBER
+                        ? "this node waits for the other members; if that lasts, see 'jpmxcfs cluster status' and docs/emergency.md"
+                        : "see 'jpmxcfs cluster status' and docs/emergency.md";
+        return "no quorum in cluster %s; %s".formatted(cluster, remedy);
+    }
+
+    private String clusterName() {
+        return member.map(known -> known.identity().clusterName())
+                .orElseGet(() -> Conf.in(storage.tree()).clusterName());
+    }
+
+    @Override
+    public boolean isQuorate() {
+        return ordering.sequencer().isQuorate();
+    }
+
+    @Override
+    public void useConfig(byte[] corosyncConf) throws IOException {
+        ordering.useConfig(corosyncConf);
+    }
+
+    @Override
+    public StatusEntries entries() {
+        return entries;
+    }
+
+    @Override
+    public SequencedFiles files() {
+        return storage.files(sequencer);
+    }
+
+    @Override
+    public void log(String line) {
+        offer(logMessage(PRIORITY_INFO, line));
+    }
+
+    @Override
+    public void warn(String line) {
+        offer(logMessage(PRIORITY_WARNING, line));
+    }
+
+    private void offer(Mutation.LogMessage message) {
+        outbox.offer(message, Processes.self(), LOG_WAIT_MILLIS_MAX);
+    }
+
+    private Mutation.LogMessage logMessage(int priority, String line) {
+        int pid = (int) ProcessHandle.current().pid();
+        String text = Names.ofText(line);
+        String whole = text.substring(0, Math.min(text.length(), Limits.LOG_TEXT_BYTES_MAX));
+        return new Mutation.LogMessage(priority, pid, nodeName(), "root", "cluster", whole);
+    }
+
+    // --- engines --------------------------------------------------------------------------------
+
+    private Ordering newOrdering(Mode next, Optional<StoredMember> stored) throws IOException {
+        if (config.observed().isPresent()) {
+            return new ObservedNode(
+                    config.nodeName(),
+                    config.data(),
+                    storage.journal(),
+                    storage.materializer(),
+                    config.observed().get(),
+                    config.place(),
+                    new ReportStore.OfPmxcfs());
+        }
+        Path hostConfig = config.machine().hostConfig();
+        return switch (next) {
+            case MEMBER ->
+                    new ClusterMember(
+                            renewed(stored.orElseThrow()),
+                            storage.journal(),
+                            storage.materializer(),
+                            config.data(),
+                            config.storage().durability(),
+                            hostConfig,
+                            openRollbackDetector(stored.get()));
+            case COROSYNC, DETACHED ->
+                    new CorosyncMember(
+                            config.nodeName(),
+                            config.data(),
+                            storage.journal(),
+                            storage.materializer(),
+                            config.storage().durability(),
+                            hostConfig,
+                            next == Mode.COROSYNC);
+            default ->
+                    new SingleNode(
+                            config.nodeName(),
+                            storage.journal(),
+                            new TreeState(storage.materializer()),
+                            config.storage().durability());
+        };
+    }
+
+    private StoredMember renewed(StoredMember stored) throws IOException {
+        return stored.renewedIfDue(
+                config.data(), new ClusterAuthority(storage.files(null))); // only read
+    }
+
+    private RollbackDetector openRollbackDetector(StoredMember stored) throws IOException {
+        String file = stored.notesName();
+        return RollbackDetector.open(
+                config.machine().runDir().resolve("jpmxcfs").resolve(file),
+                config.machine().stateDir().resolve(file + ".stopped"),
+                stored.directory().resolve("noted-outside"),
+                storage.journal(),
+                stored.marks().isNewcomer());
+    }
+
+    private void renewAuthority() {
+        try {
+            if (new ClusterAuthority(files()).renewIfDue()) {
+                LOG.info("the certificate of the cluster's authority is renewed");
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "the certificate of the cluster's authority is not renewed; the next start tries it again: {}",
+                    e.getMessage());
+        }
+    }
+
+    /** Finishes a change of the engine that was decided before this node stopped. */
+    private void completeSwitchover(Consumer<String> notices) throws IOException {
+        if (!storage.tree().isSealed() || (mode != Mode.COROSYNC && mode != Mode.MEMBER)) {
+            return;
+        }
+        SequencedFiles files = storage.files(null); // only read
+        EngineConversion conversion =
+                new EngineConversion(
+                        config.nodeName(),
+                        config.data(),
+                        storage.journal(),
+                        storage.materializer());
+        try {
+            conversion.carryOut(new SwitchoverFiles(files).decision().orElseThrow(), null);
+        } catch (UserException | JacksonException e) {
+            notices.accept(
+                    "the change of the engine waits, and so do all changes: " + e.getMessage());
+        }
+        member = StoredMember.of(config.data(), config.nodeName());
+        mode = modeOf(member);
+    }
+
+    private static Mode modeOf(Optional<StoredMember> stored) {
+        return stored.isPresent() ? Mode.MEMBER : Mode.COROSYNC;
+    }
+
+    @Override
+    public Engine engine() {
+        return mode == Mode.MEMBER ? Engine.NETTY : Engine.COROSYNC;
+    }
+
+    @Override
+    public Ordering ordering() {
+        return ordering;
+    }
+
+    @Override
+    public void replaceEngine(SwitchoverAgent.Conversion conversion) throws IOException {
+        beforeNextEngine.run();
+        synchronized (restoring) {
+            member = Optional.empty();
+        }
+        ordering.close();
+        conversion.run();
+        Optional<StoredMember> stored = StoredMember.of(config.data(), config.nodeName());
+        Ordering next = newOrdering(modeOf(stored), stored);
+        try {
+            next.begin(entries);
+        } catch (IOException e) {
+            next.close();
+            throw e;
+        }
+        member = stored;
+        mode = modeOf(stored);
+        ordering = next;
+        sequencer.replace(next.sequencer());
+    }
+}

@@ -1,0 +1,372 @@
+package org.jpmxcfs.fuse.node;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.control.ControlServer;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.LinkRequests;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.health.Health;
+import org.jpmxcfs.fuse.health.HealthCheck;
+import org.jpmxcfs.fuse.http.MetricsServer;
+import org.jpmxcfs.fuse.http.RetriedServer;
+import org.jpmxcfs.fuse.machine.DaemonSockets;
+import org.jpmxcfs.fuse.mount.Binding;
+import org.jpmxcfs.fuse.mount.ChangeScope;
+import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
+import org.jpmxcfs.fuse.mount.ops.TreeOperations;
+import org.jpmxcfs.fuse.mount.virtual.ClusterLogFile;
+import org.jpmxcfs.fuse.mount.virtual.DebugFile;
+import org.jpmxcfs.fuse.mount.virtual.GuestsFile;
+import org.jpmxcfs.fuse.mount.virtual.MembersFile;
+import org.jpmxcfs.fuse.mount.virtual.RrdFile;
+import org.jpmxcfs.fuse.mount.virtual.VersionFile;
+import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.ObservedFiles;
+import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.ProgramVersion;
+import org.jpmxcfs.fuse.trial.TrialWatch;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.MalformedException;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.MutationCodec;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.transport.ipc.IpcService;
+import org.jpmxcfs.transport.ipc.qb.QbConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a daemon offers: the mount and the interface for Proxmox's tools, its socket, metrics, the
+ * end of trials, and its history process. A node without a mount has no interface for tools either.
+ */
+final class NodeServices extends NodePart {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
+    private static final int ROOT = 0;
+
+    /** How long a status for the socket waits for the part of the history process. */
+    private static final Duration REPORT_WITHIN = Duration.ofMillis(500);
+
+    private final long startMillis;
+    private final NodeConfig config;
+    private final NodeStorage storage;
+    private final NodeEngine engine;
+    private final Processes processes;
+    private final TrialWatch trials;
+    private final ChangeSignal changes;
+    private final HistoryGateway history;
+    private final Optional<RetriedServer> metrics;
+    private final Handlers handlers = new Handlers();
+    private final ControlServer control;
+    private Optional<ToolsServer> tools = Optional.empty();
+
+    /**
+     * Creates the services of a node; {@link #start} makes them available.
+     *
+     * @param notices receives what an administrator should know, a paragraph each
+     */
+    NodeServices(
+            NodeConfig config,
+            long startMillis,
+            NodeStorage storage,
+            NodeEngine engine,
+            Processes processes,
+            Consumer<String> notices) {
+        this.config = config;
+        this.startMillis = startMillis;
+        this.storage = storage;
+        this.engine = engine;
+        this.processes = processes;
+        trials =
+                new TrialWatch(
+                        engine,
+                        engine.patientFiles(),
+                        () -> OpenPast.upTo(config.data(), storage.tree().appliedIndex()));
+        changes = new ChangeSignal(() -> storage.tree().appliedIndex());
+        history = new HistoryGateway(config, storage.tree().appliedIndex(), historyHandlers());
+        metrics =
+                config.services()
+                        .metrics()
+                        .map(
+                                address ->
+                                        new RetriedServer(
+                                                "metrics-start",
+                                                MetricsServer.url(address),
+                                                () -> serveMetrics(address),
+                                                notices));
+        addHandlers();
+        control = new ControlServer(DaemonSockets.of(config.place()), handlers);
+    }
+
+    /** The one handler of each request of the socket. */
+    private void addHandlers() {
+        addCommonHandlers(handlers);
+        history.addRelays(handlers);
+        handlers.answer(Request.AllowLogin.class, this::allowLogin);
+        handlers.carryOut(Request.MountReadOnly.class, this::mountReadOnly);
+        handlers.carryOut(Request.Verify.class, request -> engine.ordering().verify());
+        handlers.carryOut(Request.MoveLeader.class, request -> engine.ordering().moveLeader());
+        handlers.carryOut(
+                Request.Connect.class, request -> engine.ordering().connectAt(request.addresses()));
+        handlers.answer(
+                Request.CheckAddresses.class,
+                request ->
+                        new Request.Unreached(engine.ordering().obstaclesAt(request.addresses())));
+    }
+
+    /** What commands ask, whether they run in the history process or in one of their own. */
+    private void addCommonHandlers(Handlers to) {
+        to.carryOut(Request.Flush.class, request -> flush());
+        to.answer(Request.Status.class, request -> status(history.report(REPORT_WITHIN)));
+        to.answer(Request.CheckHealth.class, request -> health());
+    }
+
+    /** The one handler of each request of the history process. */
+    private Handlers historyHandlers() {
+        Handlers link = new Handlers();
+        addCommonHandlers(link);
+        link.answer(
+                LinkRequests.AwaitChange.class,
+                request ->
+                        new LinkRequests.Applied(
+                                changes.awaitAfter(
+                                        request.index(), Duration.ofMillis(request.waitMillis()))));
+        link.answer(
+                LinkRequests.HasLastingChange.class,
+                request ->
+                        new LinkRequests.Verdict(
+                                storage.materializer().hasLastingChangeAfter(request.index())));
+        link.answer(LinkRequests.Submit.class, this::submit);
+        link.answer(
+                LinkRequests.ReadLog.class,
+                request -> new LinkRequests.LogLines(engine.newestLogLines(request.count())));
+        link.answer(
+                LinkRequests.ReadChangeTimes.class,
+                request -> engine.metrics().orElseThrow().changeTimes());
+        return link;
+    }
+
+    private Outcome submit(LinkRequests.Submit request) throws IOException {
+        try {
+            Mutation mutation = MutationCodec.decode(ByteBuffer.wrap(request.mutation()));
+            return engine.sequencer().submit(mutation, request.by());
+        } catch (MalformedException newer) {
+            throw new RefusedException(
+                    "the daemon cannot read the change: " + newer.getMessage(),
+                    "restart it if jpmxcfs was upgraded since its start");
+        }
+    }
+
+    /** Starts all services; the mount answers when this returns. */
+    void start(Optional<NodeMount> mount) throws IOException {
+        started(trials);
+        if (mount.isPresent()) {
+            serveFiles(mount.get());
+        }
+
+        started(control).start(mount.isPresent());
+        storage.tree().listeners().add(trials);
+        trials.start();
+        if (metrics.isPresent()) {
+            engine.metrics().orElseThrow().addStatus(this::status);
+            started(metrics.get()).start();
+        }
+        if (mount.isPresent()) {
+            mount.get().runFiles().ready();
+            // A stop runs in reverse: the restart flag is written first, then IPC ends, then the
+            // mount. So no client finds an empty directory and takes it for the cluster's tree.
+            started(tools.get()::stopServing);
+            started(mount.get().runFiles()::stopping);
+        }
+        storage.tree().listeners().add(changes);
+        started(history).start(); // it stops first, while the mount still answers
+    }
+
+    /** See {@link HistoryGateway#awaitServices}. */
+    Optional<String> awaitHistoryServices() {
+        return history.awaitServices();
+    }
+
+    /** Serves the tree to Proxmox's tools, which wait for the mount before they connect. */
+    private void serveFiles(NodeMount mount) throws IOException {
+        VirtualFiles files = computedFiles();
+        ToolsServer server = started(new ToolsServer(engine.entries()));
+        tools = Optional.of(server);
+        IpcView view = new IpcView(storage::tree, engine::newestLogLines, files);
+        config.services()
+                .ipcService()
+                .ifPresent(
+                        name ->
+                                server.serve(
+                                        QbConfig.named(name, mount.gid()),
+                                        new IpcService(
+                                                Names.ofText(config.nodeName()),
+                                                view,
+                                                engine.entries(),
+                                                engine.outbox(),
+                                                processes)));
+        RequestUsers users =
+                started(
+                        new RequestUsers(
+                                RequestUsers.ACCESS_LOG,
+                                Names.ofText(config.nodeName()),
+                                storage::tree,
+                                InstantSource.system(),
+                                (line, by) -> engine.outbox().offer(line, by, 0)));
+        users.start();
+        processes.passWorkersTo(
+                (by, mutation, path, afterIndex) ->
+                        users.changed(by, mutation, path, afterIndex, users.mark()));
+        TreeOperations operations =
+                new TreeOperations(
+                        storage::tree,
+                        engine.sequencer(),
+                        processes,
+                        files,
+                        config.nodeName(),
+                        mount.gid(),
+                        config.mount().get().chmod());
+        started(mount.mount(operations, engine, storage.tree().listeners()));
+    }
+
+    private VirtualFiles computedFiles() {
+        return new VirtualFiles(
+                List.of(
+                        new VersionFile(
+                                startMillis / 1000,
+                                () -> engine.membership().version(),
+                                storage::tree,
+                                engine.entries(),
+                                ObservedFiles.unknown()),
+                        new MembersFile(engine::membership),
+                        new GuestsFile(() -> storage.tree().guests()),
+                        new ClusterLogFile(engine::newestLogLines),
+                        new RrdFile(() -> Names.toBytes(engine.entries().samplesText())),
+                        new DebugFile(),
+                        new CheckFile(history),
+                        new StatusFile(this::status)));
+    }
+
+    private Health health() {
+        history.report(Duration.ZERO); // first, so that a freeze shows after the next wait
+        long findings = history.countFindings();
+        LinkRequests.Report report = history.report(REPORT_WITHIN);
+        Health health = HealthCheck.of(status(report), isOfSystem(), storage.files(null), findings);
+        health = history.checkTrouble().map(health::withWarning).orElse(health);
+        return report.tabTrouble().isEmpty() ? health : health.withWarning(report.tabTrouble());
+    }
+
+    private boolean isOfSystem() {
+        return config.place().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
+    }
+
+    private Request.WebAddress allowLogin(Request.AllowLogin request) throws IOException {
+        Author user = processes.of(ROOT, request.processId(), () -> "");
+        return history.allowLogin(request.codeHash(), user);
+    }
+
+    private void flush() throws RefusedException {
+        try {
+            storage.materializer().flush();
+        } catch (IOException failed) {
+            throw new RefusedException(
+                    "the newest changes cannot be written to the database: "
+                            + FailureText.of(failed),
+                    "'jpmxcfs db export' has them from the journal");
+        }
+    }
+
+    /** Shows the tree also there, until that is unmounted or the node stops. */
+    private void mountReadOnly(Request.MountReadOnly request) throws IOException {
+        Path point = Path.of(request.mountPoint());
+        if (!point.isAbsolute()) {
+            throw new RefusedException(point + " is a relative path", "give an absolute one");
+        }
+        NodeConfig.Mount settings =
+                new NodeConfig.Mount(
+                        point, request.group(), ChmodPolicy.STRICT, false, Binding.AUTO);
+        ReadOnlyMount mount =
+                started(
+                        ReadOnlyMount.of(
+                                settings,
+                                ChangeScope.ELSEWHERE,
+                                storage::tree,
+                                computedFiles(),
+                                config.nodeName()));
+        DaemonThreads.create(
+                        "read-only-mount",
+                        () -> {
+                            mount.awaitStop();
+                            stop(mount);
+                        })
+                .start();
+        LOG.info("{}: mounted read-only", point);
+    }
+
+    private Runnable serveMetrics(InetSocketAddress address) throws IOException {
+        return MetricsServer.start(address, engine.metrics().get(), this::status)::close;
+    }
+
+    /** The present status, with the last report of the history process. It never waits for that. */
+    private NodeStatus status() {
+        return status(history.report(Duration.ZERO));
+    }
+
+    private NodeStatus status(LinkRequests.Report report) {
+        long runMillis = System.currentTimeMillis() - startMillis;
+        return new NodeStatus(
+                new NodeStatus.Daemon(
+                        config.nodeName(),
+                        ProgramVersion.current(),
+                        config.place().toString(),
+                        config.data().toString(),
+                        ProcessHandle.current().pid(),
+                        startMillis / 1000,
+                        config.storage().durability().name().toLowerCase(Locale.ROOT),
+                        config.mount().isPresent()),
+                null,
+                engine.isQuorate(),
+                engine.ordering().sequencer().trouble().orElse(""),
+                storage.treeStatus(),
+                storage.journalStatus(runMillis, report.viewTrouble()),
+                storage.databaseStatus(runMillis),
+                tools.map(ToolsServer::status).orElse(new NodeStatus.Ipc("", 0, 0)),
+                trialStatus(),
+                report.baseline(),
+                report.audit(),
+                report.web(),
+                metrics.map(RetriedServer::status).orElse(null),
+                control.status(),
+                report.mail(),
+                history.status(),
+                engine.ordering().status());
+    }
+
+    private NodeStatus.Trial trialStatus() {
+        return trials.pending()
+                .map(
+                        pending ->
+                                new NodeStatus.Trial(
+                                        pending.trial().user(),
+                                        pending.trial().node(),
+                                        pending.left().toSeconds(),
+                                        pending.trial().paths(),
+                                        pending.changed()))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,296 @@
+package org.jpmxcfs.fuse.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jpmxcfs.fuse.audit.AuditTrail;
+import org.jpmxcfs.fuse.cluster.membership.StoredMember;
+import org.jpmxcfs.fuse.data.BootId;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DataDirectoryWatch;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.MovedHistory;
+import org.jpmxcfs.fuse.data.NodeRecord;
+import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.data.Recovery;
+import org.jpmxcfs.fuse.data.Retention;
+import org.jpmxcfs.fuse.data.StartDecision;
+import org.jpmxcfs.fuse.data.StartDecision.Mode;
+import org.jpmxcfs.fuse.data.StartFacts;
+import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.SyncStatus;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.FlushStatus;
+import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.sqlite.LiveDatabase;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.transport.Sequencer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Journal, tree and database of a node, and what keeps their files whole and within limits. */
+final class NodeStorage extends NodePart {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
+
+    private final NodeConfig config;
+    private final DataDirLock lock;
+    private final Consumer<String> notices;
+    private Optional<StoredMember> member = Optional.empty();
+    private ChronicleJournal journal;
+    private Materializer materializer;
+    private Mode mode;
+    private AuditTrail audit;
+    private DataDirectoryWatch watch;
+    private Retention retention;
+
+    /**
+     * Storage that is not open yet.
+     *
+     * @param lock of the data directory
+     * @param notices receives what an administrator should know, a paragraph each
+     */
+    NodeStorage(NodeConfig config, DataDirLock lock, Consumer<String> notices) {
+        this.config = config;
+        this.lock = lock;
+        this.notices = notices;
+    }
+
+    ChronicleJournal journal() {
+        return journal;
+    }
+
+    Materializer materializer() {
+        return materializer;
+    }
+
+    Tree tree() {
+        return materializer.tree();
+    }
+
+    /** The files of the tree; they can only be read if there is no sequencer. */
+    SequencedFiles files(Sequencer sequencer) {
+        return new SequencedFiles(materializer::tree, sequencer);
+    }
+
+    /** What orders the changes, as the start has decided. */
+    Mode mode() {
+        return mode;
+    }
+
+    /** The membership in a cluster of its own engine with which the node starts. */
+    Optional<StoredMember> member() {
+        return member;
+    }
+
+    // --- the start ------------------------------------------------------------------------------
+
+    /** Opens journal and tree, as {@link StartDecision} says. */
+    void open() throws IOException {
+        ChronicleJournal.releaseReserve(config.data().journal()); // a full disk has no other
+        DiskLimits.setObserver(config.data(), config.observed().isPresent());
+        if (config.observed().isPresent()) {
+            beginAsPmxcfs(config.observed().get());
+        } else {
+            MovedHistory.ofObserver(config.data());
+        }
+        if (config.engine() == Engine.LOCAL) {
+            NodeRecord.change(config.data(), NodeStorage::servingAlone);
+            StoppedNode.continueJournal(config.data());
+        } else {
+            member = StoredMember.of(config.data(), config.nodeName());
+        }
+        // An observer that begins has the database of pmxcfs, and no journal yet.
+        boolean isExpected =
+                config.observed().isPresent() && Files.notExists(config.data().journal());
+        Recovery recovery =
+                new Recovery(
+                        config.data(),
+                        config.storage(),
+                        BootId.read(config.machine().bootIdFile()),
+                        Clock.systemUTC(),
+                        isExpected ? LOG::debug : notices::accept);
+        StartFacts found =
+                recovery.examination()
+                        .find(
+                                config.nodeName(),
+                                engineOption(),
+                                config.engine() == Engine.LOCAL
+                                        ? Conf.NONE
+                                        : Conf.ofHost(config.machine().hostConfig()),
+                                member.map(known -> known.identity().clusterName()));
+        Recovery.Opened stored =
+                recovery.open(
+                        StartDecision.of(found),
+                        found.host().content(),
+                        member.map(StoredMember::marks));
+        started(stored.afterwards());
+        journal = started(stored.journal());
+        materializer = started(stored.materializer());
+        StartDecision decision = StartDecision.of(found.withTree(tree()));
+        if (decision.mode() == Mode.REFUSED) {
+            throw new UserException(decision.summary());
+        }
+        if (config.observed().isEmpty()) {
+            LOG.info("this start {}", decision.summary());
+        }
+        decision.warnings().forEach(notices);
+        mode = decision.mode();
+        audit =
+                started(
+                        new AuditTrail(
+                                config.data(),
+                                config.machine().stateDir().resolve("replaced"),
+                                Names.ofText(config.nodeName()),
+                                journal,
+                                materializer));
+    }
+
+    /** The tree of a member is changed without the others from here on. */
+    private static NodeRecord servingAlone(NodeRecord node) {
+        return node.state() instanceof NodeState.Member
+                ? node.with(new NodeState.Member(true))
+                : node;
+    }
+
+    /** An observer begins with the tree of pmxcfs, and with the history that is beside it. */
+    private void beginAsPmxcfs(Path database) throws IOException {
+        if (MountPoints.isMounted(config.place())) {
+            MovedHistory.beside(new DataDirectory(database.getParent()), config.data());
+        }
+        if (Files.notExists(config.data().database())) {
+            LiveDatabase.copy(database, config.data().database());
+        }
+    }
+
+    /** The engine that the options ask for, unless the cluster has changed its engine since. */
+    private Engine engineOption() throws IOException {
+        Engine asked = config.engine();
+        Engine outdated = member.isPresent() ? Engine.COROSYNC : Engine.NETTY;
+        boolean isOutdated = asked == outdated && NodeRecord.of(config.data()).hasChangedEngine();
+        if (isOutdated) {
+            notices.accept(
+                    "--engine=%s has no effect, since the cluster has changed its engine while it ran: remove the option"
+                            .formatted(asked.word()));
+        }
+        return isOutdated ? Engine.AUTO : asked;
+    }
+
+    // --- work in the background -----------------------------------------------------------------
+
+    /**
+     * Prepares the work that needs the engine and ends before it.
+     *
+     * @param evicted runs when another process has taken the data directory
+     */
+    void prepareUpkeep(NodeEngine engine, Runnable evicted) throws IOException {
+        DataDirectoryWatch.Owner owner =
+                new DataDirectoryWatch.Owner() {
+                    @Override
+                    public void restoreMembership() throws IOException {
+                        engine.restoreMembership();
+                    }
+
+                    @Override
+                    public void restored() {
+                        engine.ordering().stateRestored();
+                    }
+
+                    @Override
+                    public void evicted() {
+                        evicted.run();
+                    }
+                };
+        watch =
+                new DataDirectoryWatch(
+                        config.data(), lock, journal, materializer, Clock.systemUTC(), owner);
+        retention =
+                new Retention(
+                        config.storage().history().on(config.data()),
+                        journal,
+                        materializer,
+                        config.data(),
+                        Clock.systemUTC(),
+                        System::nanoTime,
+                        index -> engine.ordering().keptFrom(index));
+    }
+
+    /** Writes files again that are deleted while the node runs. */
+    DataDirectoryWatch watch() {
+        return watch;
+    }
+
+    /** Deletes what is older than the history. */
+    Retention retention() {
+        return retention;
+    }
+
+    /** Continues the chain of hashes from now on. */
+    void beginAudit(AuditTrail.Node node) {
+        tree().listeners().add(audit.start(node));
+    }
+
+    // --- status ---------------------------------------------------------------------------------
+
+    NodeStatus.Tree treeStatus() {
+        Tree tree = tree();
+        return new NodeStatus.Tree(
+                tree.version(),
+                tree.appliedIndex(),
+                tree.nodeCount(),
+                tree.totalBytes(),
+                tree.guests().list().size(),
+                String.format("%016x", tree.checksum()));
+    }
+
+    NodeStatus.Journal journalStatus(long runMillis, String viewTrouble) {
+        SyncStatus sync = journal.syncStatus();
+        JournalStat stat = journal.stat();
+        boolean isEmpty = stat.firstIndex() > stat.lastIndex();
+        long ageMillis = System.currentTimeMillis() - stat.segments().get(0).startedMillis();
+        return new NodeStatus.Journal(
+                journal.firstIndex(),
+                journal.lastIndex(),
+                sync.syncedIndex(),
+                sync.oldestUnsyncedMillis(),
+                sync.longestWaitMillis(),
+                sync.syncCount(),
+                stat.diskBytes(),
+                isEmpty ? 0L : Math.max(0, ageMillis) / 1000,
+                sync.writtenBytes(),
+                NodeStatus.aDay(sync.writtenBytes(), runMillis),
+                sync.failure().orElse(""),
+                audit.trouble(),
+                retention.trouble(),
+                retention.loss(),
+                viewTrouble);
+    }
+
+    NodeStatus.Database databaseStatus(long runMillis) {
+        FlushStatus flush = materializer.status();
+        return new NodeStatus.Database(
+                flush.flushedIndex(),
+                flush.lagMillis(),
+                flush.pendingBytes(),
+                flush.isWhole(),
+                flush.flushCount(),
+                flush.failureCount(),
+                flush.writtenBytes(),
+                NodeStatus.aDay(flush.writtenBytes(), runMillis),
+                flush.lastError().orElse(""),
+                watch.restored().isEmpty()
+                        ? materializer.repair().last().orElse("")
+                        : watch.restored());
+    }
+}

@@ -1,0 +1,431 @@
+package org.jpmxcfs.fuse.trial;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.ProtectedPaths;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.files.TrialPaths;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.trial.TrialFiles.Found;
+import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.AtomicWrites;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins, confirms and undoes trials, of which the cluster has one at a time. For commands and for
+ * daemons.
+ */
+public final class Trials {
+    private static final Logger LOG = LoggerFactory.getLogger(Trials.class);
+
+    private static final List<String> USUAL_PATHS =
+            List.of("firewall", "sdn", "storage.cfg", "datacenter.cfg", CorosyncConf.PATH);
+
+    private final SharedFiles files;
+    private final TrialFiles records;
+    private final History history;
+    private final InstantSource clock;
+
+    /** Opens the history of this node, which names the authors of changes. */
+    @FunctionalInterface
+    public interface History {
+        OpenPast open() throws IOException;
+    }
+
+    public Trials(SharedFiles files, History history, InstantSource clock) {
+        this.files = files;
+        this.records = new TrialFiles(files);
+        this.history = history;
+        this.clock = clock;
+    }
+
+    /** The files and directories that a trial covers by default, with each node's firewall. */
+    public List<String> usualPaths() throws IOException {
+        Stream<String> ofNodes =
+                files.list("nodes").stream().sorted().map(node -> "nodes/" + node + "/host.fw");
+        return Stream.concat(USUAL_PATHS.stream(), ofNodes).toList();
+    }
+
+    /** What to tell a user who names a path that does not exist; empty if it does. */
+    public Optional<String> absence(String path) throws IOException {
+        if (files.kind(path) != SharedFiles.Kind.NOTHING) {
+            return Optional.empty();
+        }
+        String ending = path.substring(path.lastIndexOf('/') + 1);
+        Optional<String> similar =
+                files.contents(List.of(""), Trials::isCoverable).keySet().stream()
+                        .filter(other -> ("/" + other).endsWith("/" + ending))
+                        .findFirst();
+        return Optional.of(
+                Printable.path(path)
+                        + " does not exist, so the trial only removes it if it is created"
+                        + similar.map(other -> "; did you mean " + Printable.path(other) + "?")
+                                .orElse(""));
+    }
+
+    /**
+     * Marks the present state.
+     *
+     * @throws UserException when another trial is pending, or a path is never undone
+     */
+    public Trial begin(Author by, String node, Duration length, List<String> paths)
+            throws IOException {
+        for (String path : paths) {
+            requireCoverable(path);
+        }
+        if (!records.lock.tryTake()) {
+            throw new UserException(
+                    "another process holds the lock of trials; try it again, after two minutes if it was killed");
+        }
+        try {
+            Optional<Found> last = records.find();
+            if (last.isPresent() && !last.get().stage().isLast()) {
+                Trial open = last.get().trial();
+                throw new UserException(
+                        "a trial of %s is pending; end it with 'jpmxcfs confirm' or 'jpmxcfs try --cancel'"
+                                .formatted(open.user()));
+            }
+            List<byte[]> saved = TrialFiles.toParts(files.contents(paths, Trials::isCoverable));
+            Trial trial =
+                    new Trial(
+                            Trial.FORMAT,
+                            UUID.randomUUID().toString(),
+                            new AuthorText().user(by),
+                            by.person(),
+                            node,
+                            clock.millis(),
+                            length.toSeconds(),
+                            paths.stream().map(Names::toText).toList(),
+                            saved.size(),
+                            directories(paths).stream().map(Names::toText).toList(),
+                            null);
+            records.begin(trial, saved);
+            return trial;
+        } finally {
+            records.lock.release();
+        }
+    }
+
+    /** The directories that exist at, below and above some paths. */
+    private SortedSet<String> directories(List<String> paths) throws IOException {
+        SortedSet<String> found = new TreeSet<>();
+        Deque<String> left = new ArrayDeque<>(paths);
+        for (String path : paths) {
+            for (int end = path.indexOf('/'); end > 0; end = path.indexOf('/', end + 1)) {
+                if (files.kind(path.substring(0, end)) == SharedFiles.Kind.DIRECTORY) {
+                    found.add(path.substring(0, end));
+                }
+            }
+        }
+        while (!left.isEmpty()) {
+            String path = left.pop();
+            if (isCoverable(path) && files.kind(path) == SharedFiles.Kind.DIRECTORY) {
+                found.add(path);
+                files.list(path)
+                        .forEach(name -> left.push(path.isEmpty() ? name : path + '/' + name));
+            }
+        }
+        return found;
+    }
+
+    /** The directories that were made during a trial, each before its parent. */
+    private List<String> madeDuring(Trial trial) throws IOException {
+        if (trial.directories() == null) {
+            return List.of();
+        }
+        return directories(trial.paths().stream().map(Names::ofText).toList()).stream()
+                .filter(path -> !trial.directories().contains(Names.toText(path)))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    private static void requireCoverable(String path) throws UserException {
+        if (!isCoverable(path)) {
+            throw new UserException(
+                    Printable.path(path)
+                            + ": guests' files, keys, locks and states are never undone; bring one back with 'jpmxcfs restore'");
+        }
+    }
+
+    private static boolean isCoverable(String path) {
+        return !ProtectedPaths.isOfGuests(path)
+                && !ProtectedPaths.isKeyLockOrState(path)
+                && !AtomicWrites.isTemporary(path);
+    }
+
+    /** Keeps the changes of the pending trial, which may be confirmed already. */
+    public Trial confirm() throws IOException {
+        records.advance(Stage.PENDING, Stage.CONFIRMED);
+        deleteSaved();
+        Found found = records.find().orElse(null);
+        if (found == null) {
+            throw new UserException("no trial is pending; begin one with 'jpmxcfs try'");
+        }
+        if (found.stage() != Stage.CONFIRMED) {
+            String state = found.stage() == Stage.UNDONE ? "were undone" : "are being undone";
+            throw new UserException(
+                    "too late: the changes of this trial %s; 'jpmxcfs history' has them"
+                            .formatted(state));
+        }
+        return found.trial();
+    }
+
+    /** Deletes saved contents, also those that a killed command has left. */
+    private void deleteSaved() throws IOException {
+        if (records.savedPaths().isEmpty() || !records.lock.tryTake()) {
+            return;
+        }
+        try {
+            // Another trial may have begun.
+            if (records.find().map(found -> found.stage().isLast()).orElse(true)) {
+                records.deleteSaved();
+            }
+        } finally {
+            records.lock.release();
+        }
+    }
+
+    /** A trial and its present stage; empty if another one has taken its place. */
+    private Optional<Found> find(Trial trial) throws IOException {
+        return records.find().filter(found -> found.trial().id().equals(trial.id()));
+    }
+
+    List<String> changed(Trial trial, SortedMap<String, byte[]> saved) throws IOException {
+        List<String> covered = trial.paths().stream().map(Names::ofText).toList();
+        SortedMap<String, byte[]> now = files.contents(covered, Trials::isCoverable);
+        TreeSet<String> paths = new TreeSet<>(saved.keySet());
+        paths.addAll(now.keySet());
+        paths.removeIf(path -> ConfigVersion.isSameFile(path, saved.get(path), now.get(path)));
+        return List.copyOf(paths);
+    }
+
+    public TrialFiles records() {
+        return records;
+    }
+
+    /** Whether no other node has warned of the end of this trial: only one gets true. */
+    boolean isFirstWarning() throws IOException {
+        return files.makeDirectory(TrialPaths.DIRECTORY + "/warned");
+    }
+
+    Optional<byte[]> config() throws IOException {
+        return files.read(CorosyncConf.PATH);
+    }
+
+    /** The saved {@code corosync.conf} as the successor of the present one, if they differ. */
+    Optional<byte[]> previousConfig(SortedMap<String, byte[]> saved) throws IOException {
+        byte[] previous = saved.get(CorosyncConf.PATH);
+        return previous == null
+                ? Optional.empty()
+                : config().filter(now -> !ConfigVersion.isSameBesides(previous, now))
+                        .map(now -> ConfigVersion.successor(previous, now));
+    }
+
+    /**
+     * Completes also what a node that died has begun. Empty if another node is at it, or none is
+     * due.
+     */
+    public Optional<Trial> undo() throws IOException {
+        Optional<Found> present = records.find();
+        return present.isPresent() ? undoOnly(present.get().trial()) : Optional.empty();
+    }
+
+    /** As {@link #undo}, for a person: it says why there is nothing to undo. */
+    public Trial cancel() throws IOException {
+        Optional<Trial> undone = undo();
+        if (undone.isPresent()) {
+            return undone.get();
+        }
+        boolean isOpen = records.find().filter(found -> !found.stage().isLast()).isPresent();
+        throw new UserException(
+                (isOpen ? "another process is ending the trial" : "no trial is pending")
+                        + "; see 'jpmxcfs try --status'");
+    }
+
+    /** Does the same, unless another trial has taken the place of {@code due}. */
+    Optional<Trial> undoOnly(Trial due) throws IOException {
+        if (!records.lock.tryTake()) {
+            return Optional.empty();
+        }
+        try {
+            // A node that was cut off learns only with the lock which trial is the present one.
+            if (find(due).isEmpty()) {
+                return Optional.empty();
+            }
+            records.advance(Stage.PENDING, Stage.UNDOING);
+            Optional<Found> found = find(due);
+            return found.isPresent() && found.get().stage() == Stage.UNDOING
+                    ? Optional.of(undo(found.get().trial()))
+                    : Optional.empty();
+        } finally {
+            records.lock.release();
+        }
+    }
+
+    private Trial undo(Trial trial) throws IOException {
+        SortedMap<String, byte[]> saved = records.saved(trial);
+        Trial decided = trial;
+        if (trial.outcome() == null) {
+            // Stored first, so that a node that has to go on does the same and names everything.
+            decided = trial.with(decide(trial, saved));
+            records.update(new Found(Stage.UNDOING, decided));
+        }
+        List<String> paths = decided.outcome().restored().stream().map(Names::ofText).toList();
+        Rollback rollback = new Rollback(files);
+        for (String path : paths) {
+            if (!saved.containsKey(path)) {
+                takeStep(decided, path, () -> rollback.deleteFile(path));
+            }
+        }
+        for (String path : paths) {
+            if (saved.containsKey(path)) {
+                takeStep(decided, path, () -> rollback.restore(path, saved.get(path)));
+            }
+        }
+        for (String path : madeDuring(decided)) {
+            takeStep(decided, path, () -> rollback.deleteIfEmpty(path));
+        }
+        // Otherwise another node has undone it, and the contents may be those of the next trial.
+        if (records.advance(Stage.UNDOING, Stage.UNDONE)) {
+            records.deleteSaved();
+        }
+        return decided;
+    }
+
+    @FunctionalInterface
+    private interface RollbackStep {
+        void run() throws IOException;
+    }
+
+    private void takeStep(Trial trial, String path, RollbackStep step) throws IOException {
+        if (find(trial).filter(found -> found.stage() == Stage.UNDOING).isEmpty()) {
+            // This node was suspended for so long that its lock was released.
+            throw new UserException(
+                    "another node has undone the changes; see 'jpmxcfs try --status'");
+        }
+        try {
+            step.run();
+        } catch (IOException e) {
+            throw new UserException(Printable.path(path) + ": " + FailureText.of(e), e);
+        }
+    }
+
+    /** Keeps files that another user has changed, and the corosync.conf of a new cluster. */
+    private Trial.Outcome decide(Trial trial, SortedMap<String, byte[]> saved) throws IOException {
+        List<String> changed = changed(trial, saved);
+        List<String> restored = new ArrayList<>(changed.stream().map(Names::toText).toList());
+        List<String> kept = new ArrayList<>();
+        if (!saved.containsKey(CorosyncConf.PATH) && restored.remove(CorosyncConf.PATH)) {
+            kept.add(CorosyncConf.PATH + ": the cluster that was made meanwhile needs it");
+        }
+        if (!changed.isEmpty()) {
+            try (OpenPast past = history.open()) {
+                LiveHistory changes = past.history(ProgressListener.NONE);
+                OtherAuthors others = new OtherAuthors(changes, trial);
+                for (String path : changed) {
+                    Optional<String> other = others.of(path);
+                    if (other.isPresent() && restored.remove(Names.toText(path))) {
+                        kept.add(Names.toText(path) + ": changed by " + other.get());
+                    }
+                }
+            } catch (IOException e) {
+                LOG.warn("the authors of changes are not known, all are undone: {}", e.toString());
+            }
+        }
+        return new Trial.Outcome(clock.millis(), restored, kept);
+    }
+
+    /**
+     * Finds files that another user has changed since a trial began. Another user is one with a
+     * login on the machine or in Proxmox's API, except root and the user who began the trial.
+     * Changes by root, by services and by nodes of pmxcfs, which name no author, belong to the
+     * trial.
+     */
+    private static final class OtherAuthors {
+        private static final String ROOT = "root";
+
+        /** What Proxmox appends to the name of a user of the machine. */
+        private static final String REALM = "@pam";
+
+        private final AuthorText authors = new AuthorText();
+        private final LiveHistory history;
+        private final Trial trial;
+        private final long start; // entry with which the trial began; the largest long if unknown
+
+        OtherAuthors(LiveHistory history, Trial trial) throws IOException {
+            this.history = history;
+            this.trial = trial;
+            // A node that has joined since then may know only the end of the record's history.
+            Set<PathChange.Kind> first = Set.of(PathChange.Kind.CREATE, PathChange.Kind.TAKEOVER);
+            this.start =
+                    changes(Stage.UNDOING.path())
+                            .filter(change -> first.contains(change.kind()))
+                            .mapToLong(PathChange::index)
+                            .max()
+                            .orElse(Long.MAX_VALUE);
+        }
+
+        private Stream<PathChange> changes(String path) throws IOException {
+            return history.changesOf(path, Long.MAX_VALUE, Integer.MAX_VALUE).stream();
+        }
+
+        /**
+         * Another user whose change of a file is the newest, and the node; empty if none is known.
+         */
+        Optional<String> of(String path) throws IOException {
+            return changes(path)
+                    .filter(change -> change.index() > start && isOther(change.by()))
+                    .reduce((earlier, later) -> later)
+                    .map(this::authorOf);
+        }
+
+        private String authorOf(PathChange change) {
+            String node = history.nodes().of(change.origin());
+            return authors.forPeople(change.by()) + " on " + Printable.line(node);
+        }
+
+        private boolean isOther(Author by) {
+            if (by.loginUid() == Author.NO_LOGIN && by.apiUser().isEmpty()) {
+                return false;
+            }
+            String user = personOf(authors.user(by));
+            boolean isSameLogin =
+                    by.loginUid() != Author.NO_LOGIN && by.loginUid() == trial.person();
+            return !isSameLogin && !user.equals(ROOT) && !user.equals(personOf(trial.user()));
+        }
+
+        /**
+         * The name without the token that was used, and as on the machine if it is a user of that.
+         */
+        private static String personOf(String user) {
+            int token = user.indexOf('!');
+            String name = token < 0 ? user : user.substring(0, token);
+            return name.endsWith(REALM) ? name.substring(0, name.length() - REALM.length()) : name;
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package org.jpmxcfs.fuse.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jpmxcfs.fuse.control.Handlers;
+import org.jpmxcfs.fuse.control.LinkRequests;
+import org.jpmxcfs.fuse.control.StartingException;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.util.RefusedException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The supervision of real processes: shell scripts that behave as a history process must not. */
+class HistorySupervisorTest {
+    private static final Duration NEVER = Duration.ofDays(1);
+
+    /** Answers the first request, and no other. */
+    private static final String FREEZES =
+            """
+            head -c 1 >/dev/null
+            printf '\\377\\377\\377\\377\\377\\377\\377\\377\\000\\000\\000\\015{"result":{}}'
+            exec sleep 600""";
+
+    private final List<Long> startNanos = new CopyOnWriteArrayList<>();
+    private final List<Long> processIds = new CopyOnWriteArrayList<>();
+
+    @AutoClose private HistorySupervisor supervisor;
+
+    @Test
+    void shouldStartAtTheFirstNeedAndLeaveNoProcess() throws IOException {
+        supervise(FREEZES, new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER), NEVER);
+        assertEquals(0, supervisor.status().processId());
+
+        long pid = supervisor.require(NEVER).pid();
+        assertEquals("", supervisor.status().trouble());
+        supervisor.close();
+
+        Until.holds("its end", () -> ProcessHandle.of(pid).isEmpty());
+    }
+
+    @Test
+    void shouldLetAClientRetryWhileTheFirstAnswerIsLate() throws IOException {
+        supervise(FREEZES, new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER), NEVER);
+        byte[] request = "{}\n".getBytes(StandardCharsets.UTF_8);
+
+        assertThrows(StartingException.class, () -> supervisor.relay(request, Duration.ZERO));
+        supervisor.require(NEVER);
+        assertThrows(StartingException.class, () -> supervisor.relay(request, Duration.ZERO));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "exit 3, has run out of memory",
+        "exit 1, has ended with exit status 1",
+        "kill -9 $$, was ended by signal 9",
+        "echo text instead of a message; exec sleep 600, was killed"
+    })
+    void shouldSayHowAProcessHasFailedAndRefuseRequests(String script, String expected) {
+        supervise(script, new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER), NEVER);
+
+        RefusedException refused =
+                assertThrows(RefusedException.class, () -> supervisor.require(NEVER));
+
+        assertTrue(refused.reason().contains(expected), refused.reason());
+        assertTrue(supervisor.status().trouble().startsWith(refused.reason()));
+        assertEquals(1, startNanos.size());
+    }
+
+    @Test
+    void shouldDoubleThePauseAfterEachFailureAlsoIfRequestsComeMeanwhile() {
+        Duration first = Duration.ofMillis(20);
+        supervise("exit 1", new HistorySupervisor.Times(NEVER, NEVER, NEVER, first, NEVER), first);
+
+        Until.holds(
+                "five starts",
+                () -> {
+                    supervisor.startSoon();
+                    return startNanos.size() >= 5;
+                });
+
+        for (int i = 0; i < 4; i++) {
+            assertTrue(startNanos.get(i + 1) - startNanos.get(i) >= first.toNanos() << i);
+        }
+    }
+
+    @Test
+    void shouldReplaceAProcessThatStopsAnswering() {
+        Duration soon = Duration.ofMillis(50);
+        Duration later = Duration.ofMillis(500);
+        supervise(FREEZES, new HistorySupervisor.Times(soon, soon, later, soon, NEVER), soon);
+
+        Until.holds("a second process", () -> processIds.size() >= 2);
+
+        assertFalse(ProcessHandle.of(processIds.get(0)).isPresent());
+        assertTrue(supervisor.status().failures() >= 1);
+    }
+
+    private void supervise(String script, HistorySupervisor.Times times, Duration delay) {
+        LinkRequests.Options options = new LinkRequests.Options("", 0, "", "", "");
+        LinkRequests.Begin begin =
+                new LinkRequests.Begin(
+                        "node1", "/data", "/mnt", LinkRequests.Role.NODE, 0, false, false, options);
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script);
+        supervisor =
+                new HistorySupervisor(
+                        changed -> {
+                            startNanos.add(System.nanoTime());
+                            HistoryChild child =
+                                    HistoryChild.start(builder, begin, new Handlers(), changed);
+                            processIds.add(child.pid());
+                            return child;
+                        },
+                        times);
+        supervisor.startAfter(delay);
+    }
+}

@@ -1,0 +1,386 @@
+package org.jpmxcfs.fuse.trial;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.files.TrialPaths;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.UserException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TrialsTest {
+    private static final Author ROOT = new Author(0, 0, 7, "vim");
+    private static final Author ANNA = new Author(0, 54_321, 8, "vim");
+    private static final Author BERT = new Author(0, 54_322, 9, "vim");
+    private static final Author SERVICE = new Author(0, Author.NO_LOGIN, 10, "pvedaemon");
+    private static final Duration LENGTH = Duration.ofMinutes(10);
+    private static final String GUEST = "nodes/a/qemu-server/100.conf";
+
+    @TempDir Path dataDir;
+    private StoredNode node;
+    private SequencedFiles files;
+    private Trials trials;
+
+    @BeforeEach
+    void makeTree() throws IOException {
+        node = StoredNode.open(dataDir);
+        files = (SequencedFiles) node.files();
+        for (String path : List.of("nodes", "nodes/a", "nodes/a/qemu-server", "firewall", "priv")) {
+            node.makeDirectory(path);
+        }
+        node.write("storage.cfg", "old");
+        node.write("firewall/cluster.fw", "old");
+        node.write(GUEST, "old");
+        trials = trials(files);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    private Trials trials(SharedFiles tree) {
+        return new Trials(
+                tree, () -> OpenPast.upTo(node.data(), node.lastIndex()), InstantSource.system());
+    }
+
+    @Test
+    void shouldUndoWhatWasChangedCreatedAndDeleted() throws IOException {
+        // given
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "storage.cfg", "new");
+        write(ROOT, "firewall/100.fw", "new");
+        write(SERVICE, "datacenter.cfg", "new");
+        files.delete("firewall/cluster.fw");
+        write(ANNA, GUEST, "moved");
+
+        // when
+        Trial undone = trials.undo().orElseThrow();
+
+        // then
+        assertEquals("old", text("storage.cfg"));
+        assertEquals("old", text("firewall/cluster.fw"));
+        assertEquals(Optional.empty(), files.read("firewall/100.fw"));
+        assertEquals(Optional.empty(), files.read("datacenter.cfg"));
+        assertEquals("moved", text(GUEST));
+        assertEquals(
+                List.of("datacenter.cfg", "firewall/100.fw", "firewall/cluster.fw", "storage.cfg"),
+                undone.outcome().restored());
+        assertEquals(Stage.UNDONE, trials.records().find().orElseThrow().stage());
+        assertEquals(Optional.empty(), trials.undo());
+    }
+
+    @Test
+    void shouldCoverTheFirewallOfANodeAndRemoveNewDirectories() throws IOException {
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "nodes/a/host.fw", "IN DROP");
+        files.makeDirectoriesAbove("sdn/firewall/vnet.fw");
+        write(ANNA, "sdn/firewall/vnet.fw", "new");
+        files.delete("firewall/cluster.fw");
+
+        trials.undo().orElseThrow();
+
+        assertEquals(SharedFiles.Kind.NOTHING, files.kind("nodes/a/host.fw"));
+        assertEquals(SharedFiles.Kind.NOTHING, files.kind("sdn"));
+        assertEquals("old", text("firewall/cluster.fw"));
+    }
+
+    @Test
+    void shouldSayThatANamedPathDoesNotExist() throws IOException {
+        String said = trials.absence("cluster.fw").orElseThrow();
+
+        assertTrue(said.endsWith("did you mean firewall/cluster.fw?"), said);
+        assertEquals(Optional.empty(), trials.absence("firewall"));
+    }
+
+    @Test
+    void shouldKeepAndNameWhatSomebodyElseHasChanged() throws IOException {
+        // given
+        write(BERT, "datacenter.cfg", "before the trial");
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "datacenter.cfg", "new");
+        write(ANNA, "storage.cfg", "new");
+        write(BERT, "storage.cfg", "newer");
+        write(ANNA, "storage.cfg", "newest");
+        write(SERVICE.workingFor("clara@pve!token", "PUT"), "firewall/cluster.fw", "new");
+
+        // when
+        Trial undone = trials.undo().orElseThrow();
+
+        // then
+        assertEquals(List.of("datacenter.cfg"), undone.outcome().restored());
+        assertEquals("before the trial", text("datacenter.cfg"));
+        assertEquals("newest", text("storage.cfg"));
+        assertEquals("new", text("firewall/cluster.fw"));
+        List<String> kept = undone.outcome().kept();
+        assertEquals(2, kept.size());
+        assertTrue(
+                kept.get(0).startsWith("firewall/cluster.fw: changed by clara@pve"),
+                kept::toString);
+        assertTrue(kept.get(1).startsWith("storage.cfg: changed by 54322 (vim)"), kept::toString);
+    }
+
+    @Test
+    void shouldNeverUndoWhatIsConfirmed() throws IOException {
+        // given
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "storage.cfg", "new");
+
+        // when
+        trials.confirm();
+
+        // then
+        assertEquals(Optional.empty(), trials.undo());
+        assertEquals("new", text("storage.cfg"));
+        assertEquals(Stage.CONFIRMED, trials.records().find().orElseThrow().stage());
+        trials.confirm(); // also if the first answer was lost
+
+        // and when the next one is undone
+        trials.begin(ANNA, "a", LENGTH, List.of("storage.cfg"));
+        trials.undo();
+
+        // then
+        String late = assertThrows(UserException.class, trials::confirm).getMessage();
+        assertTrue(late.startsWith("too late: the changes of this trial were undone"), late);
+    }
+
+    @Test
+    void shouldHaveOneOutcomeWhereItIsConfirmedAtItsEnd() throws Exception {
+        for (int round = 0; round < 30; round++) {
+            // given
+            write(ANNA, "storage.cfg", "old");
+            trials.begin(ANNA, "a", LENGTH, List.of("storage.cfg"));
+            write(ANNA, "storage.cfg", "new");
+
+            // when
+            CompletableFuture<Boolean> undone =
+                    CompletableFuture.supplyAsync(
+                            () -> succeeds(() -> trials.undo().orElseThrow()));
+            boolean isConfirmed = succeeds(trials::confirm);
+
+            // then
+            assertEquals(!isConfirmed, undone.get());
+            assertEquals(isConfirmed ? "new" : "old", text("storage.cfg"));
+        }
+    }
+
+    private static boolean succeeds(Callable<Trial> action) {
+        try {
+            return action.call() != null;
+        } catch (Exception refused) {
+            return false;
+        }
+    }
+
+    @Test
+    void shouldRefuseASecondTrialAndPathsThatAreNeverUndone() throws IOException {
+        assertThrows(UserException.class, () -> trials.begin(ANNA, "a", LENGTH, List.of(GUEST)));
+        assertThrows(UserException.class, () -> trials.begin(ANNA, "a", LENGTH, List.of("priv")));
+        assertThrows(UserException.class, trials::confirm);
+        trials.begin(ANNA, "a", LENGTH, List.of("storage.cfg"));
+        String refused =
+                assertThrows(
+                                UserException.class,
+                                () -> trials.begin(BERT, "a", LENGTH, List.of("firewall")))
+                        .getMessage();
+        assertTrue(refused.contains("is pending"), refused);
+    }
+
+    @Test
+    void shouldGoOnWhereAnotherNodeHasDied() throws IOException {
+        // given an undo that dies after its first file
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "storage.cfg", "new");
+        write(ANNA, "firewall/cluster.fw", "new");
+        SharedFiles dying = new FailingFiles(files, "storage.cfg");
+        assertThrows(IOException.class, () -> trials(dying).undo());
+        assertEquals("old", text("firewall/cluster.fw"));
+        assertEquals("new", text("storage.cfg"));
+        assertThrows(UserException.class, trials::confirm);
+
+        // when
+        Trial undone = trials.undo().orElseThrow();
+
+        // then it names everything
+        assertEquals(List.of("firewall/cluster.fw", "storage.cfg"), undone.outcome().restored());
+        assertEquals("old", text("storage.cfg"));
+    }
+
+    @Test
+    void shouldNotUndoTheNextTrialWhereANodeKnowsOnlyTheLastOne() throws IOException {
+        // given
+        Trial last = trials.begin(ANNA, "a", LENGTH, List.of("storage.cfg"));
+        trials.confirm();
+        trials.begin(ANNA, "a", LENGTH, List.of("storage.cfg"));
+        write(ANNA, "storage.cfg", "new");
+
+        // when
+        Optional<Trial> undone = trials.undoOnly(last);
+
+        // then
+        assertEquals(Optional.empty(), undone);
+        assertEquals("new", text("storage.cfg"));
+        assertEquals(Stage.PENDING, trials.records().find().orElseThrow().stage());
+    }
+
+    @Test
+    void shouldKeepTheCorosyncConfOfAClusterThatIsMadeMeanwhile() throws IOException {
+        // given
+        String conf = "totem {\n  config_version: 1\n}\n";
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "corosync.conf", conf);
+        write(ANNA, "storage.cfg", "new");
+
+        // when
+        Trial undone = trials.undo().orElseThrow();
+
+        // then
+        assertEquals(conf, text("corosync.conf"));
+        assertEquals(List.of("storage.cfg"), undone.outcome().restored());
+        assertTrue(undone.outcome().kept().get(0).startsWith("corosync.conf: "));
+    }
+
+    @Test
+    void shouldReturnToThePreviousCorosyncConfWithAHigherNumber() throws IOException {
+        // given
+        String old = "totem {\n  config_version: 4\n  token: 1\n}\n";
+        node.write("corosync.conf", old);
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "corosync.conf", "totem {\n  config_version: 5\n  token: 2\n}\n");
+
+        // when
+        trials.undo();
+
+        // then
+        assertEquals(old.replace("4", "6"), text("corosync.conf"));
+    }
+
+    /** Otherwise a password in them could not be removed from the history. */
+    @Test
+    void shouldLeaveNoSavedContentsWhereACommandWasKilled() throws IOException {
+        // given one that was killed before the trial was there
+        Trials killed = trials(new FailingFiles(files, Stage.PENDING.path()));
+        assertThrows(IOException.class, () -> killed.begin(ANNA, "a", LENGTH, List.of("firewall")));
+        assertEquals(1, savedCount());
+
+        // when
+        assertThrows(UserException.class, trials::confirm);
+
+        // then
+        assertEquals(0, savedCount());
+
+        // and given one that was killed while it confirmed
+        trials.begin(ANNA, "a", LENGTH, List.of("firewall"));
+        trials.records().advance(Stage.PENDING, Stage.CONFIRMED);
+
+        // when
+        trials.confirm();
+
+        // then
+        assertEquals(0, savedCount());
+    }
+
+    private long savedCount() {
+        return files.list(TrialPaths.DIRECTORY).stream()
+                .filter(name -> TrialPaths.isSaved(TrialPaths.DIRECTORY + '/' + name))
+                .count();
+    }
+
+    @Test
+    void shouldStopWhereAnotherNodeHasFinished() throws IOException {
+        // given a node that is suspended at its first file until its lock is released
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "firewall/cluster.fw", "new");
+        write(ANNA, "storage.cfg", "new");
+        SharedFiles suspended =
+                new FailingFiles(
+                        files,
+                        "firewall/cluster.fw",
+                        () -> {
+                            files.delete("priv/lock/jpmxcfs-trial");
+                            files.delete("priv/lock/firewall-cluster");
+                            trials.undo().orElseThrow();
+                            write(ANNA, "storage.cfg", "newer");
+                        });
+
+        // when
+        assertThrows(UserException.class, () -> trials(suspended).undo());
+
+        // then
+        assertEquals("newer", text("storage.cfg"));
+    }
+
+    @Test
+    void shouldKeepWhatTheNextTrialHasSavedWhereANodeWasSuspended() throws IOException {
+        // given a node that is suspended at its last file, until the next trial has begun
+        trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+        write(ANNA, "firewall/cluster.fw", "new");
+        SharedFiles suspended =
+                new FailingFiles(
+                        files,
+                        "firewall/cluster.fw",
+                        () -> {
+                            files.delete("priv/lock/jpmxcfs-trial");
+                            files.delete("priv/lock/firewall-cluster");
+                            trials.undo().orElseThrow();
+                            trials.begin(ANNA, "a", LENGTH, trials.usualPaths());
+                        });
+
+        // when
+        trials(suspended).undo();
+
+        // then
+        assertEquals(1, savedCount());
+    }
+
+    @Test
+    void shouldSaveMoreThanAFileOfTheTreeHolds() throws IOException {
+        // given
+        byte[] random = new byte[1 << 20];
+        new Random(1).nextBytes(random);
+        files.replace("firewall/large", random);
+        files.replace("firewall/larger", random);
+        trials.begin(ANNA, "a", LENGTH, List.of("firewall"));
+        write(ANNA, "firewall/large", "new");
+        files.delete("firewall/larger");
+
+        // when
+        trials.undo();
+
+        // then
+        assertEquals(
+                new String(random, StandardCharsets.ISO_8859_1),
+                new String(
+                        files.read("firewall/large").orElseThrow(), StandardCharsets.ISO_8859_1));
+        assertTrue(files.read("firewall/larger").isPresent());
+        assertFalse(files.list(TrialPaths.DIRECTORY).stream().anyMatch(n -> n.startsWith("saved")));
+    }
+
+    private void write(Author by, String path, String text) throws IOException {
+        files.by(by).replace(path, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String text(String path) throws IOException {
+        return new String(files.read(path).orElseThrow(), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,203 @@
+package org.jpmxcfs.fuse.history;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.algorithm.DiffAlgorithmListener;
+import com.github.difflib.patch.AbstractDelta;
+import com.github.difflib.patch.ChangeDelta;
+import com.github.difflib.patch.Chunk;
+import com.github.difflib.patch.Patch;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.TreePaths;
+
+/**
+ * A file that differs between two moments.
+ *
+ * @param before its content at the earlier moment; null if it did not exist
+ * @param after its content at the later moment; null if it did not exist
+ */
+public record FileDifference(String pathBefore, byte[] before, String pathAfter, byte[] after) {
+    private static final int CONTEXT_LINES = 3;
+    private static final int EDITS_MAX = 5_000;
+    private static final int COMPARISONS_MAX = 250_000_000;
+    private static final String NOTHING = "/dev/null";
+
+    /** Whether the file is a secret as a whole, under one of its names. */
+    public boolean isSecret() {
+        return TreePaths.isSecret(pathBefore) || TreePaths.isSecret(pathAfter);
+    }
+
+    /** Whether one of the contents is not valid UTF-8 text, or was removed from the history. */
+    public boolean isBinary() {
+        return isBinary(before) || isBinary(after);
+    }
+
+    private static boolean isBinary(byte[] content) {
+        return content != null && !Names.isText(content) || isRemoved(content);
+    }
+
+    private static boolean isRemoved(byte[] content) {
+        return content != null && RemovedContent.isIn(content);
+    }
+
+    /**
+     * The same difference without the values of {@link SecretSettings secret settings}. The line of
+     * a secret that has changed says so.
+     */
+    public FileDifference masked() {
+        byte[] maskedBefore = before == null ? null : SecretSettings.masked(before);
+        if (before == null || after == null) {
+            byte[] maskedAfter = after == null ? null : SecretSettings.masked(after);
+            return new FileDifference(pathBefore, maskedBefore, pathAfter, maskedAfter);
+        }
+        Set<String> old = Set.copyOf(List.of(Names.ofBytes(before).split("\n", -1)));
+        Set<String> oldMasked =
+                old.stream().map(SecretSettings::masked).collect(Collectors.toSet());
+        List<String> lines = new ArrayList<>();
+        for (String line : Names.ofBytes(after).split("\n", -1)) {
+            String masked = SecretSettings.masked(line);
+            boolean isChanged = !old.contains(line) && oldMasked.contains(masked);
+            lines.add(isChanged ? masked + " (changed)" : masked);
+        }
+        return new FileDifference(
+                pathBefore, maskedBefore, pathAfter, Names.toBytes(String.join("\n", lines)));
+    }
+
+    /** The lines in the format of {@code diff -u}; empty if there is no difference. */
+    public List<String> unified() {
+        if (Arrays.equals(before, after)) {
+            return List.of();
+        }
+        String from = before == null ? NOTHING : "a/" + Printable.name(pathBefore);
+        String to = after == null ? NOTHING : "b/" + Printable.name(pathAfter);
+        if (isRemoved(before) || isRemoved(after)) {
+            return List.of(
+                    "Files %s and %s differ; a content was removed from the history"
+                            .formatted(from, to));
+        }
+        if (isBinary()) {
+            return List.of("Binary files " + from + " and " + to + " differ");
+        }
+        List<String> old = patchLines(before);
+        List<String> lines =
+                UnifiedDiffUtils.generateUnifiedDiff(
+                        from, to, old, patch(old, patchLines(after)), CONTEXT_LINES);
+        // An empty range refers to the line before it; the library's number is one too high.
+        lines.replaceAll(
+                line -> line.startsWith("@@ ") ? line.replaceAll("([-+])1,0 ", "$10,0 ") : line);
+        // An empty file that was created or deleted has no lines that differ.
+        return lines.isEmpty() ? List.of("--- " + from, "+++ " + to) : lines;
+    }
+
+    /**
+     * The differing lines. Myers' algorithm takes memory by the square of the edits, and at worst
+     * time by the edits times the lines. Beyond a limit of either, all from the first to the last
+     * differing line is one difference.
+     */
+    private static Patch<String> patch(List<String> old, List<String> now) {
+        int shorter = Math.min(old.size(), now.size());
+        int start = 0;
+        while (start < shorter && old.get(start).equals(now.get(start))) {
+            start++;
+        }
+        int end = 0;
+        while (end < shorter - start
+                && old.get(old.size() - 1 - end).equals(now.get(now.size() - 1 - end))) {
+            end++;
+        }
+        List<String> removed = old.subList(start, old.size() - end);
+        List<String> added = now.subList(start, now.size() - end);
+        int editsMax =
+                Math.min(EDITS_MAX, COMPARISONS_MAX / Math.max(1, removed.size() + added.size()));
+        if (Math.abs(removed.size() - added.size()) <= editsMax) {
+            try {
+                return DiffUtils.diff(old, now, new EditLimit(editsMax));
+            } catch (CancellationException tooManyEdits) {
+                // The coarse difference below is correct, too.
+            }
+        }
+        Patch<String> patch = new Patch<>();
+        patch.addDelta(new ChangeDelta<>(new Chunk<>(start, removed), new Chunk<>(start, added)));
+        return patch;
+    }
+
+    /** Cancels a comparison, which takes one step for each edit. */
+    private record EditLimit(int editsMax) implements DiffAlgorithmListener {
+        @Override
+        public void diffStart() {}
+
+        @Override
+        public void diffStep(int edits, int max) {
+            if (edits > editsMax) {
+                throw new CancellationException();
+            }
+        }
+
+        @Override
+        public void diffEnd() {}
+    }
+
+    // A last line without a line feed differs from the same line with one, and is marked.
+    private static List<String> patchLines(byte[] content) {
+        if (content == null || content.length == 0) {
+            return List.of();
+        }
+        String text = new String(content, StandardCharsets.UTF_8);
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
+        String last = lines.remove(lines.size() - 1);
+        if (!last.isEmpty()) {
+            lines.add(last + "\n\\ No newline at end of file");
+        }
+        return lines;
+    }
+
+    public enum LineKind {
+        SAME,
+        REMOVED,
+        ADDED
+    }
+
+    /** A line with its numbers in both versions, from 1; 0 where it is not there. */
+    public record Line(LineKind kind, int before, int after, String text) {}
+
+    /** All lines of both versions in order, for display side by side. */
+    public List<Line> lines() {
+        List<String> old = textLines(before);
+        List<Line> lines = new ArrayList<>();
+        int oldCount = 0; // lines of each version that are in the list
+        int newCount = 0;
+        for (AbstractDelta<String> delta : patch(old, textLines(after)).getDeltas()) {
+            while (oldCount < delta.getSource().getPosition()) {
+                String text = old.get(oldCount);
+                lines.add(new Line(LineKind.SAME, ++oldCount, ++newCount, text));
+            }
+            for (String text : delta.getSource().getLines()) {
+                lines.add(new Line(LineKind.REMOVED, ++oldCount, 0, text));
+            }
+            for (String text : delta.getTarget().getLines()) {
+                lines.add(new Line(LineKind.ADDED, 0, ++newCount, text));
+            }
+        }
+        while (oldCount < old.size()) {
+            String text = old.get(oldCount);
+            lines.add(new Line(LineKind.SAME, ++oldCount, ++newCount, text));
+        }
+        return lines;
+    }
+
+    private static List<String> textLines(byte[] content) {
+        return content == null
+                ? List.of()
+                : new String(content, StandardCharsets.UTF_8).lines().toList();
+    }
+}

@@ -1,0 +1,38 @@
+package org.jpmxcfs.fuse.history;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.views.LogLine;
+
+/**
+ * Formats a line of the cluster log as a JSON object with the keys of {@code .clusterlog}, and
+ * {@code timeMillis}.
+ */
+public final class LogLineJson {
+    private LogLineJson() {}
+
+    /** With masks in the line by which Proxmox announces an edit of a guest. */
+    public static ObjectNode withoutSecrets(LogLine line) {
+        ObjectNode json = of(line);
+        if (line.text().startsWith("update VM ")) {
+            json.put("msg", Names.toText(Disclosure.WITHOUT_SECRETS.ofRequest(line.text())));
+        }
+        return json;
+    }
+
+    public static ObjectNode of(LogLine line) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("uid", line.uid())
+                .put("time", line.timeSeconds())
+                .put("timeMillis", line.timeSeconds() * 1_000)
+                .put("pri", line.priority())
+                .put("tag", Names.toText(line.tag()))
+                .put("pid", line.pid())
+                .put("node", Names.toText(line.node()))
+                .put("user", Names.toText(line.user()))
+                .put("msg", Names.toText(line.text()));
+    }
+}

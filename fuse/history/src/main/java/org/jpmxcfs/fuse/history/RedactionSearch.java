@@ -1,0 +1,439 @@
+package org.jpmxcfs.fuse.history;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.audit.Redaction;
+import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.TrialPaths;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.AtomicWrites;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Tree;
+
+/**
+ * Finds the past contents of a file that are to be removed: those that hold a text. A content that
+ * was written in parts is found as a whole, because the text may be in two of them.
+ *
+ * <p>The same is done for copies: files beside it whose names contain its name, as editors and
+ * interrupted programs leave them; any file that had all of the text; and the states that trials
+ * have saved meanwhile. So the search replays the whole history.
+ */
+public final class RedactionSearch {
+    private static final int TEXT_CHARS_MIN = 4;
+
+    private final Timeline timeline;
+    private final String path;
+    private final Set<String> names; // that the file had
+    private final Pattern beside; // these, and names that contain them in the same directory
+    private final Sought sought;
+    private final Map<Long, Content> contents = new HashMap<>(); // present ones, by inode
+    private final List<Content> replaced = new ArrayList<>(); // those to remove
+    private final List<String> holders = new ArrayList<>(); // other files that hold it now
+
+    /**
+     * What is to be removed.
+     *
+     * @param areLines whether only whole lines count: one may begin like another that stays
+     * @param keptIndex contents that were replaced up to this entry stay
+     */
+    public record Sought(Set<String> texts, boolean areLines, long keptIndex) {
+        /** A text such as a password, wherever it is. */
+        public static Sought text(String text) throws UserException {
+            if (text.length() < TEXT_CHARS_MIN) {
+                throw new UserException(
+                        "the text to remove needs %d characters, or it would be found everywhere"
+                                .formatted(TEXT_CHARS_MIN));
+            }
+            return new Sought(Set.of(text), false, 0);
+        }
+
+        private boolean isIn(String content, String text) {
+            return content.contains(text) && (!areLines || lines(content).contains(text));
+        }
+    }
+
+    /**
+     * What was found.
+     *
+     * @param firstIndex entry from which on the contents are removed
+     * @param versionCount contents of the file that are removed
+     * @param holders other files that still hold what was to be removed
+     */
+    public record Found(
+            long firstIndex,
+            long lastIndex,
+            int versionCount,
+            List<String> copies,
+            List<String> holders,
+            Redaction redaction,
+            List<Version> versions) {}
+
+    /** A content that is removed, and the entry that completed it. */
+    public record Version(String path, long index, long timeMillis) {}
+
+    /** A content of a file, from the entry that wrote it as a whole until its replacement. */
+    private static final class Content {
+        private final long firstIndex;
+        private final long firstMillis;
+        private final long firstVersion;
+        private final List<Redaction.Write> writes = new ArrayList<>();
+        private final List<FileVersion> files = new ArrayList<>();
+        private String path; // of the file, once it was found to hold a text; null before that
+        private long lastIndex;
+        private long endMillis;
+        private long endVersion;
+
+        Content(long index, long millis, Tree tree) {
+            firstIndex = index;
+            firstMillis = millis;
+            firstVersion = tree.version();
+            lastIndex = index;
+        }
+    }
+
+    private RedactionSearch(Timeline timeline, String path, Set<String> names, Sought sought) {
+        this.timeline = timeline;
+        this.path = path;
+        this.names = names;
+        this.beside =
+                Pattern.compile(
+                        names.stream()
+                                .map(RedactionSearch::patternBeside)
+                                .collect(Collectors.joining("|")));
+        this.sought = sought;
+    }
+
+    /** Matches a file, and such as {@code .FILE.swp} beside it. */
+    private static String patternBeside(String file) {
+        int start = file.lastIndexOf('/') + 1;
+        return "%s([^/]*[^/\\p{Alnum}])?%s([^/\\p{Alnum}][^/]*)?"
+                .formatted(
+                        Pattern.quote(file.substring(0, start)),
+                        Pattern.quote(file.substring(start)));
+    }
+
+    /** Refuses a mistyped number, which would stand for an earlier change and destroy that. */
+    public static void requireChangeOf(OpenPast past, String path, long index) throws IOException {
+        past.timeline().requireHeld(index);
+        boolean isChange =
+                index == past.timeline().baseIndex() // for what was written before the history
+                        // begins
+                        || past.changesOf(path).stream()
+                                .anyMatch(
+                                        step ->
+                                                step.firstIndex() <= index
+                                                        && index <= step.index());
+        if (!isChange) {
+            throw new RefusedException(
+                    "%s has no change %d".formatted(Printable.path(path), index),
+                    "'jpmxcfs history PATH' lists them");
+        }
+    }
+
+    /**
+     * The lines that an edit brought into a file, and that it no longer has.
+     *
+     * @throws UserException if the present file still has them all
+     */
+    public static Sought linesOf(OpenPast past, String path, long index) throws IOException {
+        Timeline timeline = past.timeline();
+        timeline.requireHeld(index);
+        List<PathChange> steps = past.changesOf(path);
+        List<PathChange> edits =
+                EditGrouping.of(steps).stream().filter(edit -> edit.firstIndex() <= index).toList();
+        Set<String> lines = new HashSet<>();
+        long before = timeline.baseIndex();
+        if (edits.isEmpty()) { // it was written before the history begins
+            lines.addAll(lines(content(past, path, before)));
+        } else {
+            PathChange edit = edits.get(edits.size() - 1);
+            // Of each step: the next one may have replaced a line at once.
+            EditContents.forEach(
+                    timeline,
+                    steps.stream()
+                            .filter(step -> step.index() >= edit.firstIndex())
+                            .filter(step -> step.index() <= edit.index())
+                            .toList(),
+                    ProgressListener.NONE,
+                    (step, file) -> lines.addAll(lines(text(file.after()))));
+            before = Math.max(before, edit.firstIndex() - 1);
+            lines.removeAll(lines(content(past, path, before)));
+        }
+        lines.removeAll(lines(content(past, path, timeline.lastIndex())));
+        if (lines.isEmpty()) {
+            throw new UserException(
+                    "%s still holds all that came in with that entry; change the file first, or name the entry that brought the password in"
+                            .formatted(Printable.path(path)));
+        }
+        return new Sought(lines, true, before);
+    }
+
+    /**
+     * Searches all past contents of a file and of all others.
+     *
+     * @throws UserException if the present file still holds one, or no past one does
+     */
+    public static Found of(
+            OpenPast past,
+            String path,
+            Sought sought,
+            String user,
+            String node,
+            ProgressListener progress)
+            throws IOException {
+        Set<String> names = new HashSet<>(Set.of(path)); // all that the file had
+        past.changesOf(path)
+                .forEach(change -> Collections.addAll(names, change.path(), change.place()));
+        RedactionSearch search = new RedactionSearch(past.timeline(), path, names, sought);
+        search.replay(progress);
+        return search.found(user, node);
+    }
+
+    private static String content(OpenPast past, String path, long index) throws IOException {
+        try (PastState then = past.at(index, ProgressListener.NONE)) {
+            return text(then.findName(path).flatMap(then::content).orElse(null));
+        }
+    }
+
+    /** In the files of some editors, lines end with NUL. */
+    private static Set<String> lines(String content) {
+        return content.replace('\0', '\n')
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    private static String text(byte[] content) {
+        return content == null ? "" : new String(content, StandardCharsets.ISO_8859_1);
+    }
+
+    private void replay(ProgressListener progress) throws IOException {
+        long base = timeline.baseIndex();
+        try (Replayer replayer = timeline.at(base, ProgressListener.NONE)) {
+            Tree tree = replayer.tree();
+            for (Attributes file : tree.entries()) {
+                look(tree, file, new Content(base, file.mtime() * 1_000, tree));
+            }
+            long count = timeline.lastIndex() - base;
+            for (long i = 1; i <= count; i++) {
+                apply(replayer, tree);
+                progress.advance(i, count);
+            }
+            for (Map.Entry<Long, Content> present : contents.entrySet()) {
+                if (present.getValue().path != null) {
+                    holders.add(requireOther(tree.pathOf(present.getKey())));
+                }
+            }
+        }
+    }
+
+    /** Refuses to leave the content in a file that the user has to change first. */
+    private String requireOther(String place) throws UserException {
+        if (names.contains(place)) {
+            throw new UserException(
+                    "%s still holds this text, or was only changed in part since then; change the file first: rewrite it as a whole"
+                            .formatted(Printable.path(place)));
+        }
+        if (TrialPaths.isSaved(place)) {
+            throw new UserException(
+                    "the pending trial has saved what is to be removed; end it with 'jpmxcfs confirm'"
+                            + " or 'jpmxcfs try --cancel', then try again");
+        }
+        return place;
+    }
+
+    private Found found(String user, String node) throws IOException {
+        if (replaced.isEmpty()) {
+            throw new UserException(
+                    Printable.path(path) + ": no past version here or elsewhere holds this text");
+        }
+        requireDistinct(replaced.stream().flatMap(content -> content.writes.stream()).toList());
+        List<String> files =
+                replaced.stream().map(content -> AtomicWrites.targetOf(content.path)).toList();
+        Redaction redaction =
+                new Redaction(
+                        Redaction.FORMAT,
+                        UUID.randomUUID().toString(),
+                        Names.toText(path),
+                        user,
+                        node,
+                        System.currentTimeMillis(),
+                        replaced.stream().mapToLong(c -> c.firstMillis).min().orElseThrow(),
+                        replaced.stream().mapToLong(c -> c.endMillis).max().orElseThrow(),
+                        replaced.stream().mapToLong(c -> c.firstVersion).min().orElseThrow(),
+                        replaced.stream().mapToLong(c -> c.endVersion).max().orElseThrow(),
+                        replaced.stream().flatMap(c -> c.writes.stream()).toList(),
+                        replaced.stream().flatMap(c -> c.files.stream()).toList());
+        return new Found(
+                replaced.stream().mapToLong(c -> c.firstIndex).min().orElseThrow(),
+                replaced.stream().mapToLong(c -> c.lastIndex).max().orElseThrow(),
+                (int) files.stream().filter(names::contains).count(),
+                files.stream().filter(file -> !names.contains(file)).distinct().toList(),
+                holders,
+                redaction,
+                replaced.stream()
+                        .map(
+                                c ->
+                                        new Version(
+                                                AtomicWrites.targetOf(c.path),
+                                                c.lastIndex,
+                                                c.firstMillis))
+                        .sorted(Comparator.comparingLong(Version::index))
+                        .toList());
+    }
+
+    // --- replay ---------------------------------------------------------------------------------
+
+    private void apply(Replayer replayer, Tree tree) throws IOException {
+        Entry entry = replayer.next();
+        if (entry == null) {
+            throw new UserException("the journal became shorter while it was read; try it again");
+        }
+        List<String> paths = Replayer.pathsOf(entry, tree);
+        if (!paths.isEmpty() && BackgroundPaths.isEphemeral(paths.get(paths.size() - 1))) {
+            replayer.apply(entry); // nearly all entries are of such files
+            return;
+        }
+        Set<Long> touched = new HashSet<>();
+        for (String name : paths) {
+            Attributes file = tree.find(name);
+            if (file != null) {
+                touched.add(file.inode());
+            }
+        }
+        long version = tree.version();
+        replayer.apply(entry);
+        if (entry.mutation() instanceof Mutation.Write write && tree.version() == version) {
+            addUnapplied(entry, write, tree);
+            return;
+        }
+        if (entry.mutation() instanceof Transfer.Committed) {
+            touched.addAll(contents.keySet());
+            tree.entries().forEach(file -> touched.add(file.inode()));
+        }
+        touched.forEach(inode -> update(inode, entry, tree));
+    }
+
+    private void update(long inode, Entry entry, Tree tree) {
+        Attributes file = tree.get(inode);
+        Content known = contents.get(inode);
+        if (known != null
+                && file != null
+                && known.files.get(known.files.size() - 1).version() == file.version()) {
+            return;
+        }
+        Mutation.Write write = entry.mutation() instanceof Mutation.Write w ? w : null;
+        boolean isWhole =
+                file == null
+                        || file.size() == 0
+                        || entry.mutation() instanceof Transfer
+                        || write != null
+                                && write.offset() == 0
+                                && write.data().length == file.size();
+        if (isWhole) {
+            end(contents.remove(inode), entry, tree);
+        }
+        if (file != null) {
+            Content content =
+                    isWhole || known == null
+                            ? new Content(entry.index(), entry.timeMillis(), tree)
+                            : known;
+            if (write != null) {
+                add(entry, write, content);
+            }
+            look(tree, file, content);
+        }
+    }
+
+    /** Notes a version of a file, and whether it holds what is to be removed. */
+    private void look(Tree tree, Attributes file, Content content) {
+        if (file.isDirectory()) {
+            return;
+        }
+        contents.put(file.inode(), content);
+        content.files.add(new FileVersion(file.inode(), file.version()));
+        String place = tree.pathOf(file.inode());
+        if (content.path != null
+                || isHeldBy(place, text(tree.contentOnce(file.inode()).toBytes()))) {
+            content.path = place;
+        }
+    }
+
+    private void add(Entry entry, Mutation.Write write, Content content) {
+        content.writes.add(Redaction.Write.of(entry, write));
+        content.lastIndex = entry.index();
+    }
+
+    /** A write that was refused, or that a node has sent again, is in the journal all the same. */
+    private void addUnapplied(Entry entry, Mutation.Write write, Tree tree) {
+        String name = tree.pathOf(write.at());
+        Content content = new Content(entry.index(), entry.timeMillis(), tree);
+        content.path = name == null ? "" : name;
+        if (isHeldBy(content.path, text(write.data()))) {
+            add(entry, write, content);
+            end(content, entry, tree);
+        }
+    }
+
+    /** Of an unrelated file all texts are needed, because a single line may be common. */
+    private boolean isHeldBy(String place, String content) {
+        if (TrialPaths.isSaved(place)) { // which is compressed
+            return contents.values().stream().anyMatch(present -> present.path != null);
+        }
+        return beside.matcher(place).matches()
+                ? sought.texts.stream().anyMatch(text -> sought.isIn(content, text))
+                : sought.texts.stream().allMatch(text -> sought.isIn(content, text));
+    }
+
+    private void end(Content content, Entry entry, Tree tree) {
+        if (content != null && content.path != null && entry.index() > sought.keptIndex) {
+            content.endMillis = entry.timeMillis();
+            content.endVersion = tree.version();
+            replaced.add(content);
+        }
+    }
+
+    /** A {@link Redaction} must not name writes that stay. */
+    private void requireDistinct(List<Redaction.Write> removed) throws IOException {
+        Set<Redaction.Write> known = new HashSet<>(removed);
+        List<Redaction.Write> left = new ArrayList<>(removed);
+        try (JournalReader entries = timeline.entries()) {
+            for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
+                if (entry.mutation() instanceof Mutation.Write write) {
+                    Redaction.Write stored = Redaction.Write.of(entry, write);
+                    if (known.contains(stored) && !left.remove(stored)) {
+                        throw new UserException(
+                                "%s was written again within the same second, with as many bytes; the two cannot be told apart on other nodes, so nothing was removed"
+                                        .formatted(stored.path()));
+                    }
+                }
+            }
+        }
+    }
+}

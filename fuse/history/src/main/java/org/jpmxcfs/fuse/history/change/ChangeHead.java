@@ -1,0 +1,82 @@
+package org.jpmxcfs.fuse.history.change;
+
+import java.util.Optional;
+import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.log.model.Author;
+
+/**
+ * When a change was made, and by whom.
+ *
+ * @param number its last entry in the journal of this node; it grows while a task goes on
+ * @param name the same on every node; empty for files that the view leaves out, such as locks
+ * @param firstIndex its first entry that changed a file, temporary ones apart
+ * @param timeMillis of its last entry
+ * @param node the name of the node that it came from, otherwise its id
+ * @param by has a request only if that is a task, such as {@code qmdestroy 117}
+ * @param takeover if it replaced the whole tree by that of another node or database: why
+ * @param undone the name of the one change that an undo took back, if its {@link UndoRange} has the
+ *     number of a particular node and the history identifies that change
+ */
+public record ChangeHead(
+        long number,
+        Optional<ChangeName> name,
+        long firstIndex,
+        long timeMillis,
+        int origin,
+        String node,
+        Author by,
+        Optional<String> takeover,
+        Optional<ChangeName> undone) {
+
+    private static final AuthorText AUTHORS = new AuthorText();
+
+    /** What messages call it, and commands accept: its name, or its number if it has none. */
+    public String label() {
+        return name.map(ChangeName::toString).orElseGet(() -> Long.toString(number));
+    }
+
+    /** Its author as all interfaces print it; if that is unknown, the node that it came from. */
+    public String author() {
+        if (by.isKnown()) {
+            return AUTHORS.forPeople(by);
+        }
+        return takeover.isPresent() ? AuthorText.UNKNOWN : node;
+    }
+
+    /** Whether it is a task of this kind, as far as its author shows. */
+    public boolean hasTask(TaskKind kind) {
+        return kind.hasType(by.apiRequest().split(" ", 2)[0]);
+    }
+
+    /** The id in the title of its task, such as the source of a clone. */
+    String taskId() {
+        return by.apiRequest().substring(by.apiRequest().indexOf(' ') + 1);
+    }
+
+    /** The changes that it took back, if it is an undo. */
+    public Optional<UndoRange> undo() {
+        return UndoRange.of(by);
+    }
+
+    /** The same for people: a name if it is known, otherwise numbers. */
+    Optional<String> undoLabel() {
+        return undo().map(
+                        range ->
+                                undone.filter(name -> !range.isOfSeveral())
+                                        .map(ChangeName::toString)
+                                        .orElseGet(range::toString));
+    }
+
+    /**
+     * Whether an editor or a script made it. An unknown author is mostly Proxmox on another node.
+     */
+    boolean isByHand() {
+        return by.isKnown() && Programs.isByHand(by);
+    }
+
+    /** Whether Proxmox's API or one of its commands made it, with all effects outside the tree. */
+    boolean isByProxmox() {
+        return Programs.isOfProxmox(by) && undo().isEmpty();
+    }
+}

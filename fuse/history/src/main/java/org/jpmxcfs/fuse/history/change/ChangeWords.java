@@ -1,0 +1,95 @@
+package org.jpmxcfs.fuse.history.change;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jpmxcfs.fuse.files.Printable;
+
+/**
+ * Says what a change did, with a line for each object. All faces of the history use these words.
+ */
+public final class ChangeWords {
+    /** A takeover that changed more objects is only counted. */
+    private static final int OBJECTS_MAX = 20;
+
+    /**
+     * What happened to one object. Both texts are free of control characters.
+     *
+     * @param object such as {@code vm 103 db} or {@code file ceph.conf}
+     * @param what such as {@code memory 4096 -> 512}
+     */
+    public record Line(String object, String what) {
+        public Line {
+            object = Printable.line(object);
+            what = Printable.line(what);
+        }
+
+        @Override
+        public String toString() {
+            return object + ": " + what;
+        }
+    }
+
+    private ChangeWords() {}
+
+    /** The lines of a change. There are none if it changed only locks, or nothing in the end. */
+    public static List<Line> of(Change change) {
+        return lines(change, false);
+    }
+
+    /** The same, and a line for each file that {@link #of} says nothing about. */
+    public static List<Line> withQuiet(Change change) {
+        return lines(change, true);
+    }
+
+    /** What {@link #of} says, else {@link #withQuiet}: for a change that must have some words. */
+    public static List<Line> atLeastOne(Change change) {
+        List<Line> lines = of(change);
+        return lines.isEmpty() ? withQuiet(change) : lines;
+    }
+
+    /** The same as one line for a message; of many objects, the first ones. */
+    public static String inOneLine(Change change) {
+        return SettingWords.some(atLeastOne(change).stream().map(Line::toString).toList(), "; ");
+    }
+
+    /** A line for each object with all of its settings, for a change that was narrowed to a few. */
+    public static List<Line> bySetting(Change change) {
+        List<Line> lines = new ArrayList<>();
+        for (ChangedObject object : new ChangeEvents(change).flat()) {
+            String event =
+                    switch (object.effect()) {
+                        case ADDED -> "created: ";
+                        case REMOVED -> object.key().kind().isGuest() ? "destroyed: " : "removed: ";
+                        case CHANGED -> "";
+                    };
+            lines.add(new Line(object.label(), event + EventWords.ofSettings(object)));
+        }
+        return lines;
+    }
+
+    /** The line of one object of a change. */
+    public static Line of(ChangeHead head, ChangedObject object) {
+        String undo = head.undoLabel().map(label -> "undo of " + label + ": ").orElse("");
+        List<String> dependents =
+                object.dependents().stream().map(Belongings::noun).distinct().toList();
+        String with = dependents.isEmpty() ? "" : ", with " + String.join(", ", dependents);
+        return new Line(object.label(), undo + EventWords.of(object) + with);
+    }
+
+    private static List<Line> lines(Change change, boolean withQuiet) {
+        List<Line> lines = new ArrayList<>();
+        for (ChangedObject object : change.objects()) {
+            if (withQuiet || !object.isRoutine()) {
+                lines.add(of(change.head(), object));
+            }
+        }
+        if (change.head().takeover().isPresent() && (withQuiet || !lines.isEmpty())) {
+            String why = change.head().takeover().get();
+            if (lines.size() > OBJECTS_MAX) {
+                return List.of(new Line(lines.size() + " objects", "replaced, " + why));
+            }
+            lines.add(0, new Line("tree", "replaced, " + why));
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,55 @@
+package org.jpmxcfs.fuse.history.change;
+
+import java.util.List;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+
+/**
+ * One object that a change touched, with what happened to it.
+ *
+ * @param key of kind {@code FILE} for a file without objects. A password or a node's membership has
+ *     the key of its user or node, though its file has no objects.
+ * @param sections all changed sections and settings; the events interpret them
+ * @param events at least one
+ * @param dependents what was created or removed with it, such as the firewall of a guest
+ * @param isRoutine whether it is listed only on request: locks, directories, generated keys,
+ *     defaults that Proxmox writes, an editor's backup
+ */
+public record ChangedObject(
+        ObjectKey key,
+        ChangedFile file,
+        List<ObjectChange> sections,
+        List<Event> events,
+        List<ChangedObject> dependents,
+        boolean isRoutine) {
+    public ChangedObject {
+        sections = List.copyOf(sections);
+        events = List.copyOf(events);
+        dependents = List.copyOf(dependents);
+    }
+
+    /** Whether the object itself was added or removed. */
+    public ObjectChange.Effect effect() {
+
+        return sections.stream()
+                .filter(section -> section.key().equals(key))
+                .map(ObjectChange::effect)
+                .findFirst()
+                .orElse(ObjectChange.Effect.CHANGED);
+    }
+
+    public boolean has(Class<? extends Event> kind) {
+        return events.stream().anyMatch(kind::isInstance);
+    }
+
+    /** Such as {@code vm 103 db} or {@code file ceph.conf}. */
+    public String label() {
+        if (has(Event.SdnApplied.class)) {
+            return "sdn";
+        }
+        boolean isNamed = key.kind().isGuest() || key.kind() == ObjectKind.GUEST_FIREWALL;
+        String name = file.guest().filter(guest -> isNamed).map(ChangedFile.Owner::name).orElse("");
+        return (key + " " + name).strip();
+    }
+}

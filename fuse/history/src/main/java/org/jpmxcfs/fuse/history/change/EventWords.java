@@ -1,0 +1,359 @@
+package org.jpmxcfs.fuse.history.change;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Names;
+
+/** Formats the events of one object, in the terms of Proxmox's interface. */
+final class EventWords implements Event.Visitor<EventWords.Phrase> {
+    /** Sections whose settings need no heading. */
+    private static final Set<String> PLAIN_SECTIONS =
+            Set.of("", "options", "rules", FirewallEvents.ALIASES, GuestLife.LOCATION);
+
+    /** Items of text; a heading, such as the name of a snapshot, applies to all of them. */
+    record Phrase(String heading, List<String> items) {
+        static Phrase of(String text) {
+            return new Phrase("", List.of(text));
+        }
+    }
+
+    private final ChangedObject object;
+
+    private EventWords(ChangedObject object) {
+        this.object = object;
+    }
+
+    /** The text for an object. Bookkeeping is mentioned only if there is nothing else. */
+    static String of(ChangedObject object) {
+        List<Event> events =
+                object.events().stream()
+                        .filter(event -> !(event instanceof Event.Bookkeeping))
+                        .toList();
+        EventWords words = new EventWords(object);
+        return joined(
+                (events.isEmpty() ? object.events() : events)
+                        .stream().map(event -> event.accept(words)).toList(),
+                SettingWords::some);
+    }
+
+    /** All settings of an object, without interpretation. */
+    static String ofSettings(ChangedObject object) {
+        return joined(
+                object.sections().stream().map(EventWords::settings).toList(),
+                (items, separator) -> String.join(separator, items));
+    }
+
+    /** Phrases with a heading come last, each after a semicolon, so that each has a visible end. */
+    private static String joined(
+            List<Phrase> phrases, BiFunction<List<String>, String, String> join) {
+        Map<String, List<String>> byHeading = new LinkedHashMap<>(Map.of("", new ArrayList<>()));
+        for (Phrase phrase : phrases) {
+            byHeading
+                    .computeIfAbsent(phrase.heading(), heading -> new ArrayList<>())
+                    .addAll(phrase.items());
+        }
+        List<String> parts = new ArrayList<>();
+        byHeading.forEach(
+                (heading, items) -> {
+                    if (!items.isEmpty()) {
+                        parts.add(
+                                (heading.isEmpty() ? "" : heading + ": ")
+                                        + join.apply(items, ", "));
+                    }
+                });
+        return join.apply(parts, "; ");
+    }
+
+    private static Phrase settings(ObjectChange change) {
+        String section = change.key().section();
+        String prefix = section.equals(FirewallEvents.ALIASES) ? "alias " : "";
+        return new Phrase(
+                PLAIN_SECTIONS.contains(section) ? "" : section,
+                change.settings().stream()
+                        .map(setting -> prefix + SettingWords.of(change.key().kind(), setting))
+                        .toList());
+    }
+
+    private String setting(SettingChange setting) {
+        return SettingWords.of(object.key().kind(), setting);
+    }
+
+    private static String on(Optional<String> node) {
+        return node.map(" on "::concat).orElse("");
+    }
+
+    private static String verb(Effect effect) {
+        return switch (effect) {
+            case ADDED -> "set";
+            case REMOVED -> "removed";
+            case CHANGED -> "changed";
+        };
+    }
+
+    private static String size(Disk disk) {
+        return PropertyString.options(disk.value()).get("size");
+    }
+
+    private static String storage(Disk disk) {
+        return disk.volume().split(":", 2)[0];
+    }
+
+    @Override
+    public Phrase edited(Event.Edited event) {
+        return settings(event.section());
+    }
+
+    @Override
+    public Phrase created(Event.Created event) {
+        // All vnets have the type vnet.
+        Optional<String> type =
+                event.type().filter(name -> !name.equals(object.key().kind().label()));
+        return Phrase.of("created" + type.map(name -> " (" + name + ")").orElse(""));
+    }
+
+    @Override
+    public Phrase removed(Event.Removed event) {
+        return Phrase.of("removed");
+    }
+
+    @Override
+    public Phrase sectionCreated(Event.SectionCreated event) {
+        return Phrase.of(event.section().key().section() + " created");
+    }
+
+    @Override
+    public Phrase sectionRemoved(Event.SectionRemoved event) {
+        return Phrase.of(event.section().key().section() + " removed");
+    }
+
+    @Override
+    public Phrase renamed(Event.Renamed event) {
+        return Phrase.of("%s %s renamed to %s".formatted(event.type(), event.from(), event.to()));
+    }
+
+    @Override
+    public Phrase guestCreated(Event.GuestCreated event) {
+        return Phrase.of("created" + on(event.node()));
+    }
+
+    @Override
+    public Phrase cloned(Event.Cloned event) {
+        return Phrase.of("cloned from " + event.source() + on(event.node()));
+    }
+
+    @Override
+    public Phrase restored(Event.Restored event) {
+        return Phrase.of(
+                (event.isOverwritten() ? "restored in place" : "restored")
+                        + " from a backup"
+                        + on(event.node()));
+    }
+
+    @Override
+    public Phrase destroyed(Event.Destroyed event) {
+        return Phrase.of("destroyed");
+    }
+
+    @Override
+    public Phrase destructionBegun(Event.DestructionBegun event) {
+        return Phrase.of("being destroyed");
+    }
+
+    @Override
+    public Phrase movedAside(Event.MovedAside event) {
+        return Phrase.of("configuration moved to " + Names.toText(event.path()));
+    }
+
+    @Override
+    public Phrase migrated(Event.Migrated event) {
+        return Phrase.of("migrated " + event.from() + " -> " + event.to());
+    }
+
+    @Override
+    public Phrase snapshotTaken(Event.SnapshotTaken event) {
+        return Phrase.of("snapshot " + event.name() + " taken");
+    }
+
+    @Override
+    public Phrase snapshotDeleted(Event.SnapshotDeleted event) {
+        return Phrase.of("snapshot " + event.name() + " deleted");
+    }
+
+    @Override
+    public Phrase rolledBack(Event.RolledBack event) {
+        return Phrase.of("rolled back" + event.snapshot().map(" to snapshot "::concat).orElse(""));
+    }
+
+    @Override
+    public Phrase madeTemplate(Event.MadeTemplate event) {
+        return Phrase.of("converted to a template");
+    }
+
+    @Override
+    public Phrase pendingSet(Event.PendingSet event) {
+        SettingChange setting = event.setting();
+        return Phrase.of(
+                setting.name().equals(GuestEvents.PENDING_REMOVALS)
+                        ? "removal of " + setting.after().orElseThrow() + " pending"
+                        : setting(withValueInEffect(setting)) + " (pending)");
+    }
+
+    /** A new pending setting is compared with the value that it is to replace. */
+    private SettingChange withValueInEffect(SettingChange pending) {
+        Optional<String> inEffect =
+                object.file().guest().map(guest -> guest.inEffect().get(pending.name()));
+        return new SettingChange(
+                pending.name(),
+                pending.form(),
+                pending.before().or(() -> inEffect),
+                pending.after());
+    }
+
+    @Override
+    public Phrase pendingReverted(Event.PendingReverted event) {
+        return Phrase.of("pending " + event.setting().name() + " reverted");
+    }
+
+    @Override
+    public Phrase pendingApplied(Event.PendingApplied event) {
+        return new Phrase(
+                "pending change applied", event.settings().stream().map(this::setting).toList());
+    }
+
+    @Override
+    public Phrase cloudInitRegenerated(Event.CloudInitRegenerated event) {
+        return Phrase.of("cloud-init drive regenerated");
+    }
+
+    @Override
+    public Phrase bookkeeping(Event.Bookkeeping event) {
+        return settings(event.section());
+    }
+
+    @Override
+    public Phrase diskAdded(Event.DiskAdded event) {
+        return Phrase.of(
+                event.disk().setting()
+                        + " added ("
+                        + SettingWords.shortened(event.disk().value())
+                        + ")");
+    }
+
+    @Override
+    public Phrase diskAttached(Event.DiskAttached event) {
+        return Phrase.of(event.disk().setting() + " attached");
+    }
+
+    @Override
+    public Phrase diskDetached(Event.DiskDetached event) {
+        return Phrase.of(event.disk().setting() + " detached");
+    }
+
+    @Override
+    public Phrase diskResized(Event.DiskResized event) {
+        return Phrase.of(
+                "%s resized %s -> %s"
+                        .formatted(
+                                event.after().setting(),
+                                size(event.before()),
+                                size(event.after())));
+    }
+
+    @Override
+    public Phrase diskMoved(Event.DiskMoved event) {
+        return Phrase.of(
+                "%s moved %s -> %s (source %s)"
+                        .formatted(
+                                event.to().setting(),
+                                storage(event.from()),
+                                storage(event.to()),
+                                event.isSourceKept() ? "kept" : "deleted"));
+    }
+
+    @Override
+    public Phrase diskReplaced(Event.DiskReplaced event) {
+        return Phrase.of(
+                "%s volume %s -> %s"
+                        .formatted(
+                                event.to().setting(), event.from().volume(), event.to().volume()));
+    }
+
+    @Override
+    public Phrase diskReassigned(Event.DiskReassigned event) {
+        return Phrase.of(
+                object.key().equals(event.source())
+                        ? "%s reassigned to %s".formatted(event.from().setting(), event.target())
+                        : "%s reassigned from %s".formatted(event.to().setting(), event.source()));
+    }
+
+    @Override
+    public Phrase diskDestroyed(Event.DiskDestroyed event) {
+        return Phrase.of(
+                "%s destroyed (%s)".formatted(event.disk().setting(), event.disk().volume()));
+    }
+
+    @Override
+    public Phrase diskRemoved(Event.DiskRemoved event) {
+        return Phrase.of(
+                "%s removed (was %s)"
+                        .formatted(
+                                event.disk().setting(),
+                                SettingWords.shortened(event.disk().value())));
+    }
+
+    @Override
+    public Phrase passwordChanged(Event.PasswordChanged event) {
+        return Phrase.of("password " + verb(event.effect()));
+    }
+
+    @Override
+    public Phrase secretChanged(Event.SecretChanged event) {
+        return Phrase.of("secret " + verb(event.effect()));
+    }
+
+    @Override
+    public Phrase sdnApplied(Event.SdnApplied event) {
+        return Phrase.of("applied");
+    }
+
+    @Override
+    public Phrase nodeJoined(Event.NodeJoined event) {
+        return Phrase.of("joined the cluster");
+    }
+
+    @Override
+    public Phrase nodeLeft(Event.NodeLeft event) {
+        return Phrase.of("left the cluster");
+    }
+
+    @Override
+    public Phrase fileChanged(Event.FileChanged event) {
+        String verb =
+                switch (event.effect()) {
+                    case ADDED -> "created";
+                    case REMOVED -> "deleted";
+                    case CHANGED -> "changed";
+                };
+        return Phrase.of(verb + (object.file().isDirectory() ? " (directory)" : ""));
+    }
+
+    @Override
+    public Phrase fileMoved(Event.FileMoved event) {
+        return Phrase.of("moved from " + Names.toText(event.from()));
+    }
+
+    @Override
+    public Phrase unchanged(Event.Unchanged event) {
+        return Phrase.of("saved, nothing changed");
+    }
+}

@@ -1,0 +1,123 @@
+package org.jpmxcfs.fuse.history.change;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Names;
+
+/** Recognises the events of files in which no object changed. */
+final class FileEvents {
+    private static final String SDN_RUNNING = "sdn/.running-config";
+    private static final String CA_SERIAL = "priv/pve-root-ca.srl";
+
+    /** Keys and certificates that Proxmox generates when it sets up a cluster or a node. */
+    private static final Pattern GENERATED =
+            Pattern.compile(
+                    "pve-root-ca\\.pem|pve-www\\.key"
+                            + "|priv/(pve-root-ca\\.key|authorized_keys|known_hosts)"
+                            + "|nodes/[^/]+/(pve-ssl\\.(key|pem)|ssh_known_hosts)");
+
+    /** The file with the secret of one object, which the group names. */
+    private static final Map<ObjectKind, Pattern> SECRETS =
+            Map.of(
+                    ObjectKind.STORAGE, Pattern.compile("priv/storage/([^/]+)\\.(?:pw|enc)"),
+                    ObjectKind.REALM, Pattern.compile("priv/(?:realm|ldap)/([^/]+)\\.pw"),
+                    ObjectKind.METRIC_SERVER, Pattern.compile("priv/metricserver/([^/]+)\\.pw"));
+
+    private final Change change;
+    private final boolean hasObjects;
+
+    FileEvents(Change change) {
+        this.change = change;
+        this.hasObjects = change.files().stream().anyMatch(file -> !file.objects().isEmpty());
+    }
+
+    /** The event of a file as such. */
+    static Event eventOf(ChangedFile file) {
+        if (file.paths().size() > 1) {
+            return new Event.FileMoved(file.pathBefore().orElseThrow());
+        }
+        return file.effect() == Effect.CHANGED && !file.hasOtherLines()
+                ? new Event.Unchanged()
+                : new Event.FileChanged(file.effect());
+    }
+
+    List<ChangedObject> objectsOf(ChangedFile file) {
+        Event plain = eventOf(file);
+        if (!file.isDirectory() && plain instanceof Event.FileChanged) {
+            List<ChangedObject> named = namedBy(file);
+            if (!named.isEmpty()) {
+                return named;
+            }
+        }
+        boolean isRoutine = plain instanceof Event.Unchanged || isRoutine(file);
+        return List.of(
+                new ChangedObject(
+                        keyOf(file), file, List.of(), List.of(plain), List.of(), isRoutine));
+    }
+
+    /** The objects that a file stands for, if its path or its entries name any. */
+    private List<ChangedObject> namedBy(ChangedFile file) {
+        List<ChangedObject> objects = new ArrayList<>();
+        Optional<EntryFile> form = EntryFile.at(file.path());
+        for (SettingChange entry : file.entries()) {
+            Effect effect = effect(entry.before().isPresent(), entry.after().isPresent());
+            objects.add(
+                    object(
+                            form.orElseThrow().keyOf(entry.name()),
+                            file,
+                            form.get().eventOf(effect)));
+        }
+        SECRETS.forEach(
+                (kind, path) -> {
+                    Matcher name = path.matcher(file.path());
+                    if (name.matches()) {
+                        ObjectKey key = new ObjectKey(kind, Names.toText(name.group(1)));
+                        objects.add(object(key, file, new Event.SecretChanged(file.effect())));
+                    }
+                });
+        if (file.path().equals(SDN_RUNNING)
+                && file.effect() != Effect.REMOVED
+                && !change.head().isByHand()
+                && change.head().undo().isEmpty()) {
+            objects.add(object(keyOf(file), file, new Event.SdnApplied()));
+        }
+        return objects;
+    }
+
+    static Effect effect(boolean existed, boolean exists) {
+        return existed && exists ? Effect.CHANGED : exists ? Effect.ADDED : Effect.REMOVED;
+    }
+
+    private static ChangedObject object(ObjectKey key, ChangedFile file, Event event) {
+        return new ChangedObject(key, file, List.of(), List.of(event), List.of(), false);
+    }
+
+    private static ObjectKey keyOf(ChangedFile file) {
+        return new ObjectKey(ObjectKind.FILE, Names.toText(file.path()));
+    }
+
+    private boolean isRoutine(ChangedFile file) {
+        return (file.isDirectory() && file.paths().size() == 1)
+                || file.path().equals(CA_SERIAL)
+                || (file.effect() == Effect.ADDED && GENERATED.matcher(file.path()).matches())
+                || (file.isBlank() && (hasObjects || !change.head().isByHand()))
+                || isBackup(file);
+    }
+
+    /** Whether a save has left the old version under a longer name, as {@code sed -i.bak} does. */
+    private boolean isBackup(ChangedFile file) {
+        return change.head().isByHand()
+                && file.pathAfter().isPresent()
+                && change.files().stream()
+                        .filter(saved -> saved.effect() == Effect.CHANGED && !saved.equals(file))
+                        .anyMatch(saved -> file.path().startsWith(saved.path()));
+    }
+}

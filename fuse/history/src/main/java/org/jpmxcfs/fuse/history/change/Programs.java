@@ -1,0 +1,40 @@
+package org.jpmxcfs.fuse.history.change;
+
+import java.util.Set;
+import org.jpmxcfs.log.model.Author;
+
+/** Classifies the program that wrote an entry. */
+public final class Programs {
+    private static final Set<String> PROXMOX_COMMANDS =
+            Set.of(
+                    "qm",
+                    "pct",
+                    "pvesh",
+                    "pvesm",
+                    "pvesr",
+                    "pveum",
+                    "pvecm",
+                    "pvenode",
+                    "ha-manager");
+
+    private Programs() {}
+
+    /** Whether one run of the program is one action. */
+    public static boolean isCommand(Author by) {
+        return PROXMOX_COMMANDS.contains(by.program()) || isThisProgram(by);
+    }
+
+    /** It also writes as {@code jpmxcfs-undo}, {@code jpmxcfs-web} and {@code token:NAME}. */
+    public static boolean isThisProgram(Author by) {
+        return by.program().startsWith("jpmxcfs") || by.program().startsWith("token:");
+    }
+
+    static boolean isOfProxmox(Author by) {
+        return by.isApiWorker() || by.isTask() || PROXMOX_COMMANDS.contains(by.program());
+    }
+
+    /** Whether one save may take several processes and steps, as with a shell or an editor. */
+    public static boolean isByHand(Author by) {
+        return !by.isApiWorker() && !by.isTask() && !isCommand(by);
+    }
+}

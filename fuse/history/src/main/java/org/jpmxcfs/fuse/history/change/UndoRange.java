@@ -1,0 +1,50 @@
+package org.jpmxcfs.fuse.history.change;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jpmxcfs.log.model.Author;
+
+/**
+ * The changes that an undo took back: one, or some of those in a range of numbers.
+ *
+ * <p>The journal has it in the request of the author, as {@code undo FIRST[-LAST][@NODE]}. Members
+ * of all releases write that form; this is its only encoder and decoder.
+ *
+ * @param numberedBy the node whose numbers these are; empty if all members number changes alike
+ */
+public record UndoRange(long first, long last, Optional<String> numberedBy) {
+    private static final String TASK = "undo ";
+    private static final Pattern FORM =
+            Pattern.compile(TASK + "(\\d{1,18})(?:-(\\d{1,18}))?(?:@(.*))?");
+
+    /** Empty if the author is no undo. */
+    public static Optional<UndoRange> of(Author by) {
+        Matcher form = FORM.matcher(by.apiRequest());
+        if (!form.matches()) {
+            return Optional.empty();
+        }
+        long first = Long.parseLong(form.group(1));
+        long last = form.group(2) == null ? first : Long.parseLong(form.group(2));
+        return Optional.of(new UndoRange(first, last, Optional.ofNullable(form.group(3))));
+    }
+
+    /** The request of an author who carries out this undo. */
+    public String request() {
+        return TASK + this;
+    }
+
+    public boolean isOfSeveral() {
+        return first != last;
+    }
+
+    public boolean contains(long number) {
+        return first <= number && number <= last;
+    }
+
+    /** Such as {@code 15} or {@code 15-20@pve1}. */
+    @Override
+    public String toString() {
+        return first + (isOfSeveral() ? "-" + last : "") + numberedBy.map("@"::concat).orElse("");
+    }
+}

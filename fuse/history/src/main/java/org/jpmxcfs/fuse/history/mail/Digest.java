@@ -1,0 +1,145 @@
+package org.jpmxcfs.fuse.history.mail;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
+import org.jpmxcfs.log.util.Plural;
+
+/** The text of one daily mail. */
+final class Digest {
+    /** Of changes, and of findings. */
+    private static final int LINES_MAX = 1_000;
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
+
+    private final String node;
+    private final boolean isWitness;
+    private final ZoneId zone;
+    private final MailLedger.Reported before;
+    private final long dueMillis;
+    private final List<ConfigFault> faults;
+    private final List<ConfigFault> newFaults;
+    private final List<String> changeLines = new ArrayList<>();
+    private long changeCount;
+    private long lineCount;
+
+    /** A digest of the present findings, which has no changes until they are {@link #read}. */
+    Digest(
+            String node,
+            boolean isWitness,
+            ZoneId zone,
+            MailLedger.Reported before,
+            long dueMillis,
+            List<ConfigFault> faults) {
+        this.node = node;
+        this.isWitness = isWitness;
+        this.zone = zone;
+        this.before = before;
+        this.dueMillis = dueMillis;
+        this.faults = faults;
+        newFaults = ConfigFault.without(faults, before.findings());
+    }
+
+    void read(HistoryReader history) throws IOException {
+        ChangeFilter period =
+                new ChangeFilter(
+                        Optional.of(Moment.at(Instant.ofEpochMilli(before.toldMillis() + 1))),
+                        Optional.of(Moment.at(Instant.ofEpochMilli(dueMillis))),
+                        Optional.empty(),
+                        ChangeFilter.ALL.path());
+        history.forEachChange(ChangeQuery.of(Subject.OfPath.EVERYTHING, period), this::add);
+    }
+
+    private boolean add(Change change) {
+        ChangeHead head = change.head();
+
+        changeCount++;
+        for (ChangeWords.Line line : ChangeWords.of(change.withHarmlessValues())) {
+            lineCount++;
+            if (lineCount <= LINES_MAX) {
+                changeLines.add(
+                        "%7d  %s  %s  %s  %s"
+                                .formatted(
+                                        head.number(),
+                                        head.label(),
+                                        time(head.timeMillis()),
+                                        head.author(),
+                                        line));
+            }
+        }
+        return true;
+    }
+
+    boolean isEmpty() {
+        return changeCount == 0 && newFaults.isEmpty();
+    }
+
+    /** What is reported once this is sent. */
+    MailLedger.Reported reported() {
+        return new MailLedger.Reported(
+                dueMillis, dueMillis, faults.stream().map(ConfigFault::identity).toList());
+    }
+
+    String subject() {
+        String findings =
+                newFaults.isEmpty() ? "" : ", " + Plural.of(newFaults.size(), "new finding");
+        return "jpmxcfs on %s: %s%s"
+                .formatted(
+                        node.replaceAll("[^!-~]", "?"), Plural.of(changeCount, "change"), findings);
+    }
+
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        if (!newFaults.isEmpty()) {
+            lines.addAll(List.of("New findings of 'jpmxcfs check':", ""));
+            newFaults.stream()
+                    .limit(LINES_MAX)
+                    .forEach(
+                            fault ->
+                                    lines.add(
+                                            "  "
+                                                    + fault.finding()
+                                                            .line()
+                                                            .replaceAll("\\p{Cntrl}", "?")));
+            addRest(lines, newFaults.size());
+        }
+        if (changeCount > 0) {
+            lines.add(
+                    "Changes from %s to %s:".formatted(time(before.toldMillis()), time(dueMillis)));
+            lines.add("");
+            lines.addAll(changeLines);
+            addRest(lines, lineCount);
+            lines.add(
+                    "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo NUMBER' %stakes a change back."
+                            .formatted(
+                                    Printable.line(node),
+                                    isWitness ? "on a node of Proxmox " : ""));
+        }
+        return lines;
+    }
+
+    private static void addRest(List<String> lines, long count) {
+        if (count > LINES_MAX) {
+            lines.add("  and %d more".formatted(count - LINES_MAX));
+        }
+        lines.add("");
+    }
+
+    private String time(long millis) {
+        return TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
+    }
+}

@@ -1,0 +1,151 @@
+package org.jpmxcfs.fuse.history.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.audit.PastRevision;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The only cached reader of a running node's journal. It stays open for a while, since one request
+ * is mostly followed by others, which then need not read the entries after the index again.
+ *
+ * <p>Any thread may use it. Queries run one at a time, so the memory of past states is that of one
+ * query. A query that would wait too long is refused.
+ */
+final class HistoryCache implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryCache.class);
+
+    /**
+     * The limits of time and memory.
+     *
+     * @param open how long the reader is cached. Files that retention deletes meanwhile may take up
+     *     their space for so long.
+     * @param queued how long a query waits for earlier ones
+     * @param contentBytes with more contents in memory, the reader is not cached
+     */
+    record Limits(Duration open, Duration queued, long contentBytes) {
+        static final Limits DEFAULT =
+                new Limits(Duration.ofMinutes(2), Duration.ofSeconds(10), 64L << 20);
+    }
+
+    private final DataDirectory data;
+    private final LongSupplier appliedIndex;
+    private final Limits limits;
+    private final BackgroundTask expiry;
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    // Guarded by the lock.
+    private OpenPast past; // null while it is closed
+    private PastRevision revision; // at the opening
+    private long openedNanos;
+
+    /** All entries up to {@code appliedIndex} are final. */
+    HistoryCache(DataDirectory data, LongSupplier appliedIndex, Limits limits) {
+        this.data = data;
+        this.appliedIndex = appliedIndex;
+        this.limits = limits;
+        this.expiry =
+                new BackgroundTask(
+                        "history-cache",
+                        limits.open().toNanos(),
+                        this::closeIfExpired,
+                        (reason, cause) -> LOG.debug("the history was not released", cause));
+    }
+
+    void start() {
+        expiry.startAfter(BackgroundTask.UNTIL_WOKEN);
+    }
+
+    /** Answers from the journal up to the present. The query must not call this again. */
+    <T> T read(OpenPast.Query<T> query) throws IOException {
+        acquire();
+        boolean isReusable = false;
+        try {
+            LiveHistory history = advance();
+            T answer = query.of(past);
+            past.journal().unlock(); // retention must not wait for the next query
+            isReusable = !history.isWornOut() && history.contentBytes() <= limits.contentBytes();
+            return answer;
+        } finally {
+            if (!isReusable) {
+                closePast();
+            }
+            lock.unlock();
+        }
+    }
+
+    private void acquire() throws HistoryUnavailableException {
+        try {
+            if (lock.tryLock(limits.queued().toNanos(), TimeUnit.NANOSECONDS)) {
+                return;
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+        throw new HistoryUnavailableException(
+                "the history is busy with other requests; try again later");
+    }
+
+    private LiveHistory advance() throws IOException {
+        long last = appliedIndex.getAsLong(); // before the opening, so the journal has it
+        PastRevision present = PastRevision.of(data);
+        if (past == null || !present.equals(revision)) {
+            closePast();
+            revision = present;
+            past = OpenPast.following(data);
+            openedNanos = System.nanoTime();
+            expiry.wake();
+        }
+        if (last < past.timeline().baseIndex()) {
+            throw new HistoryUnavailableException(
+                    "the node is taking over the state of another; try it again");
+        }
+        past.timeline().endAt(last);
+        return past.history(ProgressListener.NONE);
+    }
+
+    private long closeIfExpired() {
+        lock.lock();
+        try {
+            long leftNanos = openedNanos + limits.open().toNanos() - System.nanoTime();
+            if (past != null && leftNanos > 0) {
+                return leftNanos;
+            }
+            closePast();
+            return BackgroundTask.UNTIL_WOKEN;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void closePast() {
+        try {
+            if (past != null) {
+                past.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("a history that was only read did not close cleanly", e);
+        }
+        past = null;
+    }
+
+    @Override
+    public void close() {
+        expiry.close();
+        lock.lock();
+        try {
+            closePast();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,324 @@
+package org.jpmxcfs.fuse.history.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
+import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.Comparison;
+import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.GuestLives;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.undo.UndoOptions;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
+import org.jpmxcfs.fuse.history.undo.UndoPlanner;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.Blame;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.CompleteListing;
+import org.jpmxcfs.fuse.history.view.GuestFinder;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.QueryViews;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.PathVersion;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.GuardedQuery;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * The questions to the history, for one query of a {@link HistoryService}. The view and the journal
+ * are opened when a question first needs them. One thread.
+ */
+public final class HistoryReader implements AutoCloseable {
+    private final HistoryService service;
+    private final ProgressListener progress;
+    private HistoryView view; // null until it is needed
+    private OpenPast ownPast; // null until it is needed, and always if the service has a cache
+    private boolean hasStreamed;
+
+    /** Chooses what to undo. */
+    @FunctionalInterface
+    public interface UndoChoice {
+        UndoPlan plan(UndoPlanner undo) throws IOException;
+    }
+
+    /**
+     * What was at a path after an entry.
+     *
+     * @param children the contents of a directory; empty for a file
+     */
+    public record PastFile(long index, PathVersion version, List<Attributes> children) {}
+
+    HistoryReader(HistoryService service, ProgressListener progress) {
+        this.service = service;
+        this.progress = progress;
+    }
+
+    // --- moments and subjects -------------------------------------------------------------------
+
+    /** The last entry at a moment, which must be in reach of the history; empty without one. */
+    public OptionalLong indexAt(Optional<Moment> moment) throws IOException {
+        return moment.isEmpty() ? OptionalLong.empty() : OptionalLong.of(indexAt(moment.get()));
+    }
+
+    public long indexAt(Moment moment) throws IOException {
+        Moment resolved = resolve(moment);
+        return readPast(past -> resolved.index(past.timeline()));
+    }
+
+    /** The same moment, with the number of a change in place of its name. */
+    public Moment resolve(Moment moment) throws IOException {
+        return moment.asName().isPresent()
+                ? Moment.after(view().numberOf(moment.asName().get()))
+                : moment;
+    }
+
+    public Optional<Moment> resolve(Optional<Moment> moment) throws IOException {
+        return moment.isPresent() ? Optional.of(resolve(moment.get())) : moment;
+    }
+
+    /** The number of a change that {@link Moment#parseChange} has read. */
+    public long numberOf(Moment change) throws IOException {
+        return resolve(change).asIndex().orElseThrow();
+    }
+
+    /** See {@link GuestFinder#subject}. The view is opened only if the word can name a guest. */
+    public Subject subject(String word, String path, OptionalLong index) throws IOException {
+        return GuestFinder.mayName(word)
+                ? view().guests().subject(word, path, index)
+                : new Subject.OfPath(path);
+    }
+
+    // --- changes and blame ----------------------------------------------------------------------
+
+    /** The newest changes, oldest first. */
+    public List<Change> newestChanges(ChangeQuery query, int count) throws IOException {
+        HistoryView changes = view();
+        return query.isAnsweredByView()
+                ? changes.newest(query, count)
+                : readPast(
+                        past ->
+                                new CompleteListing(changes, past.history(progress), query)
+                                        .newest(count));
+    }
+
+    /** Passes changes to a consumer, oldest first, until that returns false. */
+    public void forEachChange(ChangeQuery query, Predicate<Change> consumer) throws IOException {
+        HistoryView changes = view();
+        Predicate<Change> out =
+                change -> {
+                    hasStreamed = true;
+                    return consumer.test(change);
+                };
+        if (query.isAnsweredByView()) {
+            changes.forEach(query, out);
+            return;
+        }
+        readPast(
+                past -> {
+                    new CompleteListing(changes, past.history(progress), query).forEach(out);
+                    return query;
+                });
+    }
+
+    /** Runs a user's SQL; see {@link QueryViews#query}. */
+    public void query(String sql, OptionalLong index, Duration timeout, GuardedQuery.Rows rows)
+            throws IOException {
+        HistoryView tables = view();
+        hasStreamed = true;
+        QueryViews.query(tables, sql, index, timeout, rows);
+    }
+
+    /** The settings of a guest or a file after an entry; without one, the present or last ones. */
+    public List<Blame> blame(Subject subject, OptionalLong index) throws IOException {
+        return index.isPresent() ? view().blame(subject, index.getAsLong()) : view().blame(subject);
+    }
+
+    /** The changes whose content a redaction has removed. */
+    public RemovedVersions removedVersions() throws IOException {
+        RedactedEntries redacted = RedactedEntries.of(service.data());
+        return redacted.count() == 0
+                ? RemovedVersions.none()
+                : readPast(past -> RemovedVersions.of(redacted, past.history(progress)));
+    }
+
+    // --- contents -------------------------------------------------------------------------------
+
+    /** A guest's configuration, a file or a directory after an entry; fails if it was not there. */
+    public PastFile fileAt(Subject subject, long index) throws IOException {
+        return readPast(
+                past -> {
+                    PathVersion version = subject.at(past, index, progress);
+                    if (!version.isDirectory()) {
+                        return new PastFile(index, version, List.of());
+                    }
+                    try (PastState then = past.at(index, progress)) {
+                        return new PastFile(index, version, then.list(version.path()));
+                    }
+                });
+    }
+
+    /**
+     * The differences of a guest's configuration, or of the files at or below a path.
+     *
+     * @param from by default, the moment before the newest change
+     * @param to by default, now
+     * @param isWanted selects the files below a path
+     * @param bytesMax the most contents to load
+     */
+    public Comparison compare(
+            Subject subject,
+            Optional<Moment> from,
+            Optional<Moment> to,
+            Predicate<String> isWanted,
+            long bytesMax)
+            throws IOException {
+        long last =
+                to.isPresent() ? indexAt(to.get()) : readPast(past -> past.timeline().lastIndex());
+        long first =
+                from.isPresent()
+                        ? indexAt(from.get())
+                        : beforeNewestChange(subject, isWanted, last);
+        if (first > last) {
+            throw new UserException(
+                    "--from is entry %s, which is after --to, entry %s; swap the two"
+                            .formatted(first, last));
+        }
+        if (!(subject instanceof Subject.OfGuest guest)) {
+            return readPast(
+                    past ->
+                            Comparison.of(
+                                    past,
+                                    subject.path(),
+                                    first,
+                                    last,
+                                    isWanted,
+                                    bytesMax,
+                                    progress));
+        }
+        FileDifference file = readPast(past -> guest.guest().between(past, first, last, progress));
+        boolean isEqual = Arrays.equals(file.before(), file.after());
+        return new Comparison(first, last, isEqual ? List.of() : List.of(file), List.of());
+    }
+
+    /** The entry before the newest change up to {@code last}; {@code last} if there is none. */
+    private long beforeNewestChange(Subject subject, Predicate<String> isWanted, long last)
+            throws IOException {
+        Predicate<String> files =
+                subject instanceof Subject.OfGuest
+                        ? path -> GuestPath.parse(path) != null
+                        : isWanted;
+        ChangeFilter filter =
+                new ChangeFilter(
+                        Optional.empty(), Optional.of(Moment.after(last)), Optional.empty(), files);
+        return newestChanges(ChangeQuery.of(subject, filter), 1).stream()
+                .flatMap(change -> change.files().stream())
+                .mapToLong(ChangedFile::indexBefore)
+                .min()
+                .orElse(last);
+    }
+
+    // --- plans ----------------------------------------------------------------------------------
+
+    /** Plans an undo, such as {@code undo -> undo.of(number)}. */
+    public UndoPlan planUndo(RestorationTarget target, UndoOptions options, UndoChoice choice)
+            throws IOException {
+        HistoryView changes = view();
+        return readPast(
+                past -> choice.plan(new UndoPlanner(changes, past, target, progress, options)));
+    }
+
+    /** Plans to restore a path as of an entry. If exact, files that were created since then go. */
+    public RestorationPlan planRestore(
+            String path, long index, RestorationTarget target, boolean isExact) throws IOException {
+        // The view is opened only if a guest is to be overwritten.
+        GuestLives lives = (id, entry) -> view().guests().isSame(id, entry);
+        return readPast(
+                past ->
+                        RestorationPlan.of(
+                                past, path, Moment.after(index), target, isExact, lives, progress));
+    }
+
+    // --- the two sources ------------------------------------------------------------------------
+
+    /** The view, which stays as it is until the query ends. The caller does not close it. */
+    public HistoryView view() throws IOException {
+        if (view == null) {
+            view = service.openView(progress);
+        }
+        return view;
+    }
+
+    /**
+     * Answers from the journal, which has at least the entries of a view that was opened before.
+     * The query must not close the journal, keep it, or read it again by this reader.
+     */
+    public <T> T readPast(OpenPast.Query<T> query) throws IOException {
+        Optional<HistoryCache> cache = service.cache();
+        if (cache.isPresent()) {
+            return cache.get().read(query);
+        }
+        if (ownPast != null && view != null && ownPast.timeline().lastIndex() < view.lastIndex()) {
+            closeOwnPast();
+        }
+        if (ownPast == null) {
+            ownPast = OpenPast.of(service.data());
+        }
+        return query.of(ownPast);
+    }
+
+    /** As {@link #readPast}, with the steps of all files: for released JSON and {@code --steps}. */
+    public <T> T readSteps(StepQuery<T> query) throws IOException {
+        return readPast(past -> query.of(past.history(progress)));
+    }
+
+    /** A question about the steps of files. */
+    @FunctionalInterface
+    public interface StepQuery<T> {
+        T of(LiveHistory steps) throws IOException;
+    }
+
+    public ProgressListener progress() {
+        return progress;
+    }
+
+    boolean isViewDamaged() {
+        return view != null && view.isDamaged();
+    }
+
+    boolean hasStreamed() {
+        return hasStreamed;
+    }
+
+    private void closeOwnPast() throws IOException {
+        OpenPast open = ownPast;
+        ownPast = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            closeOwnPast();
+        } finally {
+            if (view != null) {
+                view.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package org.jpmxcfs.fuse.history.syslog;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
+import org.jpmxcfs.fuse.history.service.Subscription;
+import org.jpmxcfs.fuse.history.service.Subscription.Position;
+import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a message to a log server for each change that no other node reports. A thread of its own
+ * follows a {@link Subscription}, so no client waits, and nothing is lost while the server is away
+ * or this process is not running.
+ */
+public final class ChangeReporter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeReporter.class);
+    private static final Path SOCKET_OF_JOURNAL = Path.of("/run/systemd/journal/dev-log");
+    private static final String FAILING = "changes cannot be reported, which is tried again: ";
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int BUSY_TRIES = 100;
+
+    /** A stop does not wait for a view that is being built. */
+    private static final Duration READ_WITHIN = Duration.ofSeconds(10);
+
+    /**
+     * Messages a second while it catches up. Of more than 10,000 in 30 s from one service,
+     * systemd's journal drops the rest.
+     */
+    private static final int RATE_MAX = 250;
+
+    /** The messages of one change that the server has not taken, and the position once it has. */
+    private record Report(Deque<String> messages, Position next) {
+        static Report of(List<String> messages, Position next) {
+            return new Report(new ArrayDeque<>(messages), next);
+        }
+    }
+
+    private final String nodeName;
+    private final boolean isForAllNodes;
+    private final String socket;
+    private final HistoryService history;
+    private final LongSupplier appliedIndex;
+    private final SentPosition position;
+    private final Subscription subscription = new Subscription();
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "syslog",
+                    FAILURE_NANOS,
+                    this::follow,
+                    (reason, cause) -> LOG.warn(FAILING + reason, cause));
+    private volatile String obstacle = ""; // why changes wait
+
+    /**
+     * Continues after the last change that was sent. Close it before the history.
+     *
+     * @param isForAllNodes whether the other nodes report nothing themselves
+     * @param appliedIndex all entries up to it are final
+     * @param startIndex the entry to begin after if no change was ever sent
+     */
+    public ChangeReporter(
+            String nodeName,
+            boolean isForAllNodes,
+            Path socket,
+            HistoryService history,
+            LongSupplier appliedIndex,
+            long startIndex)
+            throws IOException {
+        this.nodeName = nodeName;
+        this.isForAllNodes = isForAllNodes;
+        this.socket = socket.toString();
+        this.history = history;
+        this.appliedIndex = appliedIndex;
+        this.position = new SentPosition(history.data(), startIndex);
+    }
+
+    public NodeStatus.Audit status() {
+        String failure = task.trouble();
+        return new NodeStatus.Audit(
+                socket, position.get().index(), failure.isEmpty() ? obstacle : FAILING + failure);
+    }
+
+    public void start() {
+        task.start();
+    }
+
+    /** Reports changes until this is closed. */
+    private long follow() throws IOException {
+        while (!task.isStopped()) {
+            long messageCount = sendBatch(false);
+            task.recovered();
+            task.rest(Math.max(POLL_NANOS, POLL_NANOS * messageCount / RATE_MAX));
+        }
+        sendBatch(true); // what came before the stop
+        return BackgroundTask.END;
+    }
+
+    /** Returns the number of messages that were sent. */
+    private long sendBatch(boolean isLast) throws IOException {
+        List<Report> reports;
+        try {
+            reports = history.read(READ_WITHIN, reader -> read(reader, isLast));
+        } catch (HistoryUnavailableException unavailable) {
+            obstacle = "changes are reported once the history answers: " + unavailable.getMessage();
+            return 0;
+        }
+        long messageCount = 0;
+        for (Report report : reports) {
+            messageCount += report.messages().size();
+            if (!send(report)) {
+                // The rest is read again, since a redaction may come during the outage.
+                awaitServer(report);
+                return messageCount;
+            }
+        }
+        obstacle = "";
+        return messageCount;
+    }
+
+    private List<Report> read(HistoryReader reader, boolean isLast) throws IOException {
+        long last = appliedIndex.getAsLong();
+        Subscription.Batch batch =
+                isLast
+                        ? subscription.drain(reader, position.get(), last)
+                        : subscription.poll(reader, position.get(), last);
+        ChangeMessage format =
+                new ChangeMessage(nodeName, ProcessHandle.current().pid(), isOfJournal());
+        List<Report> reports = new ArrayList<>();
+        batch.gap()
+                .ifPresent(
+                        gap ->
+                                reports.add(
+                                        Report.of(
+                                                List.of(
+                                                        format.gap(
+                                                                gap.firstIndex(), gap.lastIndex())),
+                                                gap.next())));
+        List<Subscription.Delivery> own =
+                batch.deliveries().stream().filter(one -> isOwn(one.change().head())).toList();
+        if (!own.isEmpty()) {
+            reports.addAll(reader.readSteps(steps -> reportsOf(own, format, steps)));
+        }
+        reports.add(Report.of(List.of(), batch.next()));
+        return reports;
+    }
+
+    private static List<Report> reportsOf(
+            List<Subscription.Delivery> deliveries, ChangeMessage format, LiveHistory steps)
+            throws IOException {
+        List<Report> reports = new ArrayList<>();
+        for (Subscription.Delivery delivery : deliveries) {
+            reports.add(Report.of(format.of(delivery.change(), steps), delivery.next()));
+        }
+        return reports;
+    }
+
+    /** Whether no other node reports it. A transfer changes only the tree of this node. */
+    private boolean isOwn(ChangeHead head) {
+        return isForAllNodes
+                || head.origin() == 0
+                || head.takeover().isPresent()
+                || head.node().equals(nodeName)
+                || head.node().equals(Integer.toUnsignedString(head.origin())); // it has no name
+    }
+
+    /** Returns false if the server does not take all messages. A busy one gets a second. */
+    private boolean send(Report report) throws IOException {
+        int failureCount = 0;
+        while (!report.messages().isEmpty()) {
+            if (Libc.sendDatagram(socket, report.messages().getFirst())) {
+                report.messages().removeFirst();
+                failureCount = 0;
+            } else if (++failureCount == BUSY_TRIES || task.isStopped()) {
+                return false;
+            } else {
+                task.rest(BUSY_NANOS);
+            }
+        }
+        position.advance(report.next());
+        return true;
+    }
+
+    /** Waits until the server has taken a report, or this is closed. */
+    private void awaitServer(Report report) throws IOException {
+        if (task.isStopped()) {
+            return;
+        }
+        obstacle = socket + " takes no messages; changes are reported once it does";
+        LOG.warn(obstacle);
+        while (!task.isStopped()) {
+            task.rest(POLL_NANOS);
+            if (Libc.sendDatagram(socket, report.messages().getFirst())) {
+                report.messages().removeFirst();
+                if (send(report)) {
+                    LOG.info("{} takes messages again", socket);
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Whether systemd's journal reads the socket, also while it is away. */
+    private boolean isOfJournal() throws IOException {
+        Path path = Path.of(socket);
+        return Files.isSymbolicLink(path)
+                && path.resolveSibling(Files.readSymbolicLink(path)).equals(SOCKET_OF_JOURNAL);
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

@@ -1,0 +1,308 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.Verdict.Treatment;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/** Takes back one change in a draft, as a whole or not at all, by the {@link UndoTable}. */
+final class ChangeUndo {
+    /** What all changes of one undo are planned with. */
+    record Context(
+            HistoryView view,
+            FileVersions versions,
+            RestorationTarget target,
+            UndoOptions options) {}
+
+    /** An event with its entry in the table. */
+    private record Entry(ChangedObject object, Event event, Verdict verdict) {
+        boolean is(Treatment treatment) {
+            return verdict.treatment() == treatment;
+        }
+    }
+
+    /** A setting that still has the value that the change gave it. */
+    private record InEffect(ObjectKey key, String setting, boolean isOtherPending) {
+        RefusedException refusal() {
+            return new RefusedException(
+                    "%s of %s is still in effect".formatted(setting, key),
+                    isOtherPending
+                            ? "another value is pending until the guest restarts"
+                            : "change it in Proxmox");
+        }
+    }
+
+    private final Context context;
+    private final Change change;
+    private final Optional<String> named;
+    private final List<Entry> entries = new ArrayList<>();
+
+    /**
+     * Looks up the events of a change.
+     *
+     * @param named the path that the user has given
+     */
+    ChangeUndo(Context context, Change change, Optional<String> named) {
+        this.context = context;
+        this.change = change;
+        this.named = named;
+        change.objects().forEach(this::lookUp);
+    }
+
+    private void lookUp(ChangedObject object) {
+        UndoTable table = new UndoTable(object, named.equals(Optional.of(object.file().path())));
+        object.events()
+                .forEach(event -> entries.add(new Entry(object, event, event.accept(table))));
+        object.dependents().forEach(this::lookUp);
+    }
+
+    /** Whether it has only changed Proxmox's own state. */
+    boolean isOnlyState() {
+        return !entries.isEmpty() && entries.stream().allMatch(entry -> entry.is(Treatment.LEFT));
+    }
+
+    /**
+     * A copy of the draft without the change.
+     *
+     * @param takenBack the numbers of the later changes that the draft is without
+     * @param removedWhole the lives of guests that are removed with their creation, as they are now
+     */
+    Draft applyTo(Draft before, Set<Long> takenBack, Set<Long> removedWhole) throws IOException {
+        for (Entry entry : entries) {
+            if (entry.is(Treatment.REFUSED)) {
+                throw entry.verdict.refusal();
+            }
+        }
+        Draft draft = new Draft(before);
+        boolean hasObjects = change.files().stream().anyMatch(file -> !file.objects().isEmpty());
+        for (ChangedFile file : change.files()) {
+            if (file.isOfGuest() && removedWhole.contains(file.guest().orElseThrow().life())) {
+                fileUndo(file, draft, takenBack).planRemoval();
+            } else if (!hasObjects
+                    || !file.isBlank()) { // Proxmox may have filled a blank one since
+                fileUndo(file, draft, takenBack).plan(named);
+            }
+        }
+        requireSameGuests(NamedGuests.between(before, draft), draft);
+        requireSameHolders(before, draft, takenBack);
+        entries.stream()
+                .filter(entry -> entry.is(Treatment.PARTLY_REVERSED))
+                .forEach(entry -> draft.note(entry.verdict.text()));
+        List<String> notes = draft.notes().subList(before.notes().size(), draft.notes().size());
+        if (!draft.differsFrom(before) && !notes.isEmpty() && !isAcceptedAsPending(draft)) {
+            throw new RefusedException(String.join("; ", notes), "");
+        }
+        return draft;
+    }
+
+    /** Whether the change counts as undone, although a guest keeps its value until a restart. */
+    private boolean isAcceptedAsPending(Draft draft) throws IOException {
+        if (!context.options.acceptsPendingUndo()) {
+            return false;
+        }
+        for (ChangedFile file : change.files()) {
+            Optional<String> path =
+                    Optional.ofNullable(GuestPath.parse(file.path()))
+                            .flatMap(guest -> draft.guest(guest.id()))
+                            .map(GuestPath::toString);
+            if (path.isPresent()
+                    && GuestReversal.isUndoPending(
+                            new Versions(
+                                    path.get(),
+                                    context.versions.before(file),
+                                    context.versions.after(file),
+                                    draft.content(path.get())))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private FileUndo fileUndo(ChangedFile file, Draft draft, Set<Long> takenBack)
+            throws IOException {
+        return new FileUndo(
+                change.head(),
+                file,
+                context.versions,
+                new LaterChanges(context.view, context.versions, file, takenBack),
+                draft,
+                context.target,
+                context.view,
+                context.options.authors());
+    }
+
+    /** Refuses to change permissions, pools or jobs of a later guest that has reused an id. */
+    private void requireSameGuests(NamedGuests ids, Draft draft) throws IOException {
+        for (long id : ids.all()) {
+            Optional<GuestPath> holder = draft.guest(id);
+            if (holder.isEmpty()) {
+                continue;
+            }
+            List<GuestLife> lives = context.view.guests().withId(id);
+            Optional<Long> meant =
+                    lives.stream()
+                            .filter(life -> lastBirth(life) > 0)
+                            .max(Comparator.comparingLong(this::lastBirth))
+                            .map(GuestLife::life);
+            Optional<Long> present =
+                    draft.broughtBack(id)
+                            .or(
+                                    () ->
+                                            lives.stream()
+                                                    .filter(life -> !life.isDestroyed())
+                                                    .map(GuestLife::life)
+                                                    .findFirst());
+            if (!meant.equals(present) && (meant.isPresent() || ids.gaining().contains(id))) {
+                throw new RefusedException(
+                        "%s is another guest now, which was given its id later"
+                                .formatted(ObjectFile.keyOf(holder.get())),
+                        "if that guest is meant, make the change in Proxmox");
+            }
+        }
+    }
+
+    /** Refuses to give rights to a later user, or the like, that has reused a name. */
+    private void requireSameHolders(Draft before, Draft draft, Set<Long> takenBack)
+            throws IOException {
+        for (ChangedFile file : change.files()) {
+            if (file.path().equals(UserFile.PATH)) {
+                ReusedNames.requireNone(
+                        Draft.changes(
+                                file.path(),
+                                before.content(file.path()),
+                                draft.content(file.path())),
+                        new LaterChanges(context.view, context.versions, file, takenBack).all());
+            }
+        }
+    }
+
+    /** One more than the last entry up to the change at which a guest appeared; 0 if none. */
+    private long lastBirth(GuestLife life) {
+        return life.periods().stream()
+                .mapToLong(GuestLife.Period::firstIndex)
+                .filter(index -> index <= change.head().number())
+                .map(index -> index + 1)
+                .max()
+                .orElse(0);
+    }
+
+    /** A sentence for each secret that the later of two drafts has brought back. */
+    List<String> secretsBetween(Draft before, Draft after) throws IOException {
+        List<String> secrets = new ArrayList<>();
+        for (Entry entry : entries) {
+            String path = entry.object.file().path();
+            if (entry.is(Treatment.RETURNS_SECRET)
+                    && after.differsFrom(before)
+                    && !(TreePaths.isSecret(path)
+                            && lines(before, path).containsAll(lines(after, path)))) {
+                secrets.add(entry.verdict.text());
+            }
+        }
+        return secrets;
+    }
+
+    private static List<String> lines(Draft draft, String path) throws IOException {
+        return draft.content(path).map(Names::ofBytes).orElse("").lines().toList();
+    }
+
+    /** Refuses a change for which nothing was planned, unless it is out of effect. */
+    void requireUndone(Draft draft) throws IOException {
+        if (isOnlyState()) {
+            throw entries.get(0).verdict.refusal();
+        }
+        // Beside files, a directory is a side effect that others may use by now.
+        boolean isOfDirectories = change.files().stream().allMatch(ChangedFile::isDirectory);
+        for (Entry entry : entries) {
+            ChangedFile file = entry.object.file();
+            if (isOfDirectories
+                    && file.pathAfter().isPresent()
+                    && !(entry.event instanceof Event.Unchanged)
+                    && draft.tree().kind(file.path()) == SharedFiles.Kind.DIRECTORY) {
+                throw new RefusedException(
+                        "the directory %s is not empty".formatted(Printable.path(file.path())),
+                        "remove its files first");
+            }
+        }
+        Optional<InEffect> value = inEffect(draft).stream().findFirst();
+        if (value.isPresent() && !isAcceptedAsPending(draft)) {
+            throw value.get().refusal();
+        }
+    }
+
+    /**
+     * Refuses a change whose value a guest keeps until it restarts. Among several changes, any
+     * other value in effect may be the one that the undo of an earlier change has brought back.
+     */
+    void requireNoPendingUndo(Draft draft) throws IOException {
+        for (InEffect value : inEffect(draft)) {
+            if (value.isOtherPending) {
+                throw value.refusal();
+            }
+        }
+    }
+
+    private List<InEffect> inEffect(Draft draft) throws IOException {
+        List<InEffect> values = new ArrayList<>();
+        for (Entry entry : entries) {
+            ChangedFile file = entry.object.file();
+            if (entry.event instanceof Event.Edited edit) {
+                values.addAll(
+                        inEffect(draft, file, edit.section().key(), edit.section().settings()));
+            } else if (entry.event instanceof Event.PendingApplied applied) {
+                values.addAll(inEffect(draft, file, entry.object.key(), applied.settings()));
+            }
+        }
+        return values;
+    }
+
+    private static List<InEffect> inEffect(
+            Draft draft, ChangedFile file, ObjectKey key, List<SettingChange> settings)
+            throws IOException {
+        Optional<GuestPath> guest =
+                file.isOfGuest() ? draft.guest(key.guest().orElseThrow()) : Optional.empty();
+        String path = guest.map(GuestPath::toString).orElse(file.path());
+        Optional<ObjectFile> present = ObjectFile.read(path, draft.content(path));
+        Optional<ConfigObject> object = present.flatMap(read -> read.find(key));
+        List<InEffect> values = new ArrayList<>();
+        for (SettingChange setting : settings) {
+            // Proxmox renumbers unused disks, and a masked secret tells nothing.
+            boolean isKnown =
+                    !setting.before().equals(setting.after())
+                            && !(Disk.isUnused(setting.name()) && setting.after().isEmpty());
+            if (isKnown
+                    && object.isPresent()
+                    && object.get().setting(setting.name()).equals(setting.after())) {
+                boolean isPending =
+                        guest.isPresent()
+                                && new GuestSettings(key, present.get()).isPending(setting.name());
+                values.add(new InEffect(key, setting.name(), isPending));
+            }
+        }
+        return values;
+    }
+}

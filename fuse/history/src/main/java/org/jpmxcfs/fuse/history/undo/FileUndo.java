@@ -1,0 +1,277 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.GuestLives;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
+import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
+import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.proxmox.OwnPortRule;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+
+/** Takes back what a change did to one file, in a draft. A refusal leaves the draft unusable. */
+record FileUndo(
+        ChangeHead head,
+        ChangedFile file,
+        FileVersions versions,
+        LaterChanges later,
+        Draft draft,
+        RestorationTarget target,
+        HistoryView view,
+        Function<ChangeHead, String> authors) {
+
+    /**
+     * Puts the file into the draft.
+     *
+     * @param named the path that the user has given; the file may have been renamed to it
+     */
+    void plan(Optional<String> named) throws IOException {
+        if (file.isDirectory()) {
+            planDirectory();
+            return;
+        }
+        Optional<byte[]> before = versions.before(file);
+        Optional<byte[]> after = versions.after(file);
+        if (before.filter(RemovedContent::isIn).isPresent()
+                || after.filter(RemovedContent::isIn).isPresent()) {
+            throw new RefusedException(
+                    "a version of %s was removed from the history"
+                            .formatted(Printable.path(file.path())),
+                    "edit the file by hand");
+        }
+        Optional<GuestPath> from = file.pathBefore().map(GuestPath::parse);
+        Optional<GuestPath> to = file.pathAfter().map(GuestPath::parse);
+        try {
+            if (from.isPresent() && to.isPresent() && from.get().id() == to.get().id()) {
+                planGuest(from.get(), to.get(), before, after);
+            } else if (from.isPresent() || to.isPresent()) {
+                // A file that became a guest, or ceased to be one, is a creation and a deletion.
+                if (file.pathAfter().isPresent()) {
+                    planOne(file.pathAfter().get(), Optional.empty(), after);
+                }
+                if (file.pathBefore().isPresent()) {
+                    planOne(file.pathBefore().get(), before, Optional.empty());
+                }
+            } else if (file.paths().size() > 1) {
+                planMove(before, after);
+            } else {
+                planFile(presentPath(named), before, after, named);
+            }
+        } catch (ConflictException conflict) {
+            List<ChangeHead> since = later.touching(conflict.object(), conflict.setting());
+            if (!isUndoneWithOthers(since)) {
+                throw refusal(conflict.getMessage(), since);
+            }
+        }
+    }
+
+    /** Removes the guest that the file configures, with whatever later changes have done to it. */
+    void planRemoval() throws IOException {
+        Optional<GuestPath> guest = draft.guest(GuestPath.parse(file.path()).id());
+        if (guest.isPresent()) {
+            try {
+                planGuest(
+                        guest.get(),
+                        guest.get(),
+                        Optional.empty(),
+                        draft.content(guest.get().toString()));
+            } catch (ConflictException conflict) {
+                throw refusal(conflict.getMessage(), List.of());
+            }
+        }
+    }
+
+    private void planDirectory() throws IOException {
+        SharedFiles files = target.files();
+        if (file.pathAfter().isPresent() && files.kind(file.path()) == SharedFiles.Kind.DIRECTORY) {
+            draft.putDirectory(file.path(), false);
+        }
+        if (file.pathBefore().isPresent()
+                && files.kind(file.pathBefore().get()) != SharedFiles.Kind.DIRECTORY) {
+            draft.putDirectory(file.pathBefore().get(), true);
+        }
+    }
+
+    private String presentPath(Optional<String> named) throws IOException {
+        boolean isRenamed =
+                named.isPresent()
+                        && file.pathAfter().isPresent()
+                        && draft.content(named.get()).isPresent();
+        return isRenamed ? named.get() : file.path();
+    }
+
+    private void planOne(String path, Optional<byte[]> before, Optional<byte[]> after)
+            throws IOException, ConflictException {
+        GuestPath guest = GuestPath.parse(path);
+        if (guest == null) {
+            planFile(path, before, after, Optional.empty());
+        } else {
+            planGuest(guest, guest, before, after);
+        }
+    }
+
+    private void planFile(
+            String path, Optional<byte[]> before, Optional<byte[]> after, Optional<String> named)
+            throws IOException, ConflictException {
+        Optional<byte[]> present = draft.content(path);
+        // Each write of corosync.conf has a higher number than the versions that it stands for.
+        if (ConfigVersion.isSameFile(path, present.orElse(null), before.orElse(null))) {
+            return;
+        }
+        boolean isAsLeft = ConfigVersion.isSameFile(path, present.orElse(null), after.orElse(null));
+        Reversal reversal =
+                FileReversal.of(new Versions(path, before, after, isAsLeft ? after : present));
+        // A node without this file may have left its cluster, and would look for it again.
+        if (path.equals(CorosyncConf.PATH)
+                && !named.equals(Optional.of(path))
+                && (present.isEmpty()
+                        || RestorationPlan.haveOtherMembers(present, reversal.content()))) {
+            throw new RefusedException(
+                    UndoTable.OTHER_MEMBERS,
+                    "use 'jpmxcfs cluster', or name the file: 'jpmxcfs undo %s %s'"
+                            .formatted(head.label(), path));
+        }
+        if (path.equals(OwnPortRule.PATH)
+                && !named.equals(Optional.of(path))
+                && OwnPortRule.isLost(present, reversal.content())) {
+            throw new RefusedException(
+                    "it opened the port by which the members of the cluster reach each other",
+                    "if you are sure, name the file: 'jpmxcfs undo %s %s'"
+                            .formatted(head.label(), path));
+        }
+        put(path, present, reversal);
+    }
+
+    private void planMove(Optional<byte[]> before, Optional<byte[]> after)
+            throws IOException, ConflictException {
+        String source = file.pathBefore().orElseThrow();
+        Optional<byte[]> present = draft.content(file.path());
+        Optional<byte[]> atSource = draft.content(source);
+        if (present.isEmpty() && atSource.isPresent()) {
+            return;
+        } else if (present.isEmpty()) {
+            throw refusal(
+                    Printable.path(file.path()) + " no longer exists",
+                    later.touching(Optional.empty(), Optional.empty()));
+        }
+        Optional<byte[]> content =
+                Versions.isSame(before, after)
+                        ? present
+                        : FileReversal.of(new Versions(source, before, after, present)).content();
+        if (atSource.isPresent() && !Versions.isSame(atSource, content)) {
+            throw refusal(Printable.path(source) + " exists again", List.of());
+        }
+        draft.put(source, content);
+        draft.put(file.path(), Optional.empty());
+    }
+
+    private void planGuest(
+            GuestPath from, GuestPath to, Optional<byte[]> before, Optional<byte[]> after)
+            throws IOException, ConflictException {
+        Optional<GuestPath> holder = draft.guest(to.id());
+        GuestPath guest = holder.orElse(from);
+        Optional<byte[]> present = draft.content(guest.toString());
+        if (present.isPresent() && !isOfPresentGuest(guest)) {
+            throw GuestLives.anotherGuest(
+                    to, guest, after.isPresent() ? file.indexAfter() : file.indexBefore());
+        }
+        Versions all = new Versions(guest.toString(), before, after, present);
+        VolumeHistory volumes = new VolumeHistory(view, versions, head, file, guest);
+        Reversal reversal = GuestReversal.of(all, volumes.facts(draft, target));
+        if (present.isPresent() && !Versions.isSame(present, reversal.content())) {
+            RestorationTarget.requireUnlocked(guest, present.get());
+            if (reversal.content().isEmpty()) {
+                target.requireStopped(guest);
+            }
+        }
+        // The disks of a renamed configuration stay in use, so nobody is told to free them.
+        boolean isRenamed = reversal.content().isEmpty() && file.paths().size() > 1;
+        put(
+                guest.toString(),
+                present,
+                isRenamed ? new Reversal(Optional.empty(), List.of()) : reversal);
+        if (present.isEmpty() && reversal.content().isPresent()) {
+            file.guest().ifPresent(owner -> draft.bringBack(guest.id(), owner.life()));
+        }
+        if (!from.node().equals(to.node()) && !from.node().equals(guest.node())) {
+            draft.note(
+                    "%s stays on %s, where it may be running; '%s migrate %d %s' moves it back"
+                            .formatted(
+                                    ObjectFile.keyOf(guest),
+                                    guest.node(),
+                                    guest.type().command(),
+                                    guest.id(),
+                                    from.node()));
+        }
+    }
+
+    /** Whether the change is of the guest that has the id now, or that the draft brings back. */
+    private boolean isOfPresentGuest(GuestPath present) throws IOException {
+        Optional<Long> life = draft.broughtBack(present.id());
+        return life.isPresent()
+                ? life.equals(file.guest().map(ChangedFile.Owner::life))
+                : view.guests().withId(present.id()).stream()
+                        .anyMatch(guest -> !guest.isDestroyed() && file.isOf(guest));
+    }
+
+    private void put(String path, Optional<byte[]> present, Reversal reversal) throws IOException {
+        // Later changes of single settings do not matter if the whole file is restored or removed.
+        boolean isWhole = present.isEmpty() || reversal.content().isEmpty();
+        Optional<LaterChanges.Decision> decision =
+                isWhole ? Optional.empty() : later.decisionOn(path, present, reversal.content());
+        if (decision.isPresent()) {
+            LaterChanges.Decision found = decision.get();
+            if (isUndoneWithOthers(found.by())) {
+                return;
+            }
+            throw refusal(
+                    "%s of %s was set again".formatted(found.setting(), found.key()), found.by());
+        }
+        draft.put(path, reversal.content());
+        reversal.notes().forEach(draft::note);
+    }
+
+    /**
+     * Whether the only later change is an undo of several changes, among them this one. That wrote
+     * the file once, so the value that this change had replaced never came back.
+     */
+    private boolean isUndoneWithOthers(List<ChangeHead> since) {
+        return since.size() == 1
+                && since.get(0)
+                        .undo()
+                        .filter(range -> range.isOfSeveral() && range.contains(head.number()))
+                        .isPresent();
+    }
+
+    private RefusedException refusal(String what, List<ChangeHead> causes) {
+        String whole =
+                "'jpmxcfs restore %s --at=%d' brings back the whole version"
+                        .formatted(
+                                Printable.path(file.pathBefore().orElse(file.path())),
+                                file.indexBefore());
+        if (causes.isEmpty()) {
+            return new RefusedException(what, file.pathBefore().isPresent() ? whole : "");
+        }
+        ChangeHead by = causes.get(causes.size() - 1);
+        String user = by.by().isKnown() ? authors.apply(by) : by.node();
+        return new RefusedException(
+                "%s, by %s in change %s".formatted(what, user, by.label()),
+                "undo that one first" + (file.pathBefore().isPresent() ? ", or " + whole : ""));
+    }
+}

@@ -1,0 +1,227 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.objects.KeyedItems;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * The changes of a file since the one that is to be undone. They name the author of a conflict, and
+ * they show one that the present value hides: somebody has chosen the same value again.
+ */
+final class LaterChanges {
+    /** A setting that later changes have decided on. */
+    record Decision(ObjectKey key, String setting, List<ChangeHead> by) {}
+
+    private record Later(ChangeHead head, ChangedFile file) {}
+
+    private record Place(ObjectKey key, String setting) {}
+
+    /** A later change of one setting; only of the items in question. */
+    private record Step(ChangeHead head, List<String> before) {}
+
+    private final ChangedFile undone;
+    private final FileVersions versions;
+    private final List<Later> all = new ArrayList<>(); // oldest first
+
+    /** Finds them, without those that the same undo has taken back already. */
+    LaterChanges(HistoryView view, FileVersions versions, ChangedFile undone, Set<Long> takenBack)
+            throws IOException {
+        this.undone = undone;
+        this.versions = versions;
+        ChangeFilter since =
+                new ChangeFilter(
+                        Optional.of(Moment.after(undone.indexAfter())),
+                        Optional.empty(),
+                        Optional.empty(),
+                        path -> isSameFile(path, undone.path()));
+        for (Subject subject : subjects(view)) {
+            view.forEach(
+                    new ChangeQuery(subject, since, Optional.empty(), Optional.empty(), true),
+                    change -> {
+                        for (ChangedFile file : change.files()) {
+                            if (file.indexAfter() > undone.indexAfter()
+                                    && !takenBack.contains(change.head().number())) {
+                                all.add(new Later(change.head(), file));
+                            }
+                        }
+                        return true;
+                    });
+        }
+        all.sort(Comparator.comparingLong(later -> later.file.indexAfter()));
+    }
+
+    private List<Subject> subjects(HistoryView view) throws IOException {
+        GuestPath guest = GuestPath.parse(undone.path());
+        List<GuestLife> lives = guest == null ? List.of() : view.guests().withId(guest.id());
+        return lives.isEmpty()
+                ? List.of(new Subject.OfPath(undone.path()))
+                : lives.stream().<Subject>map(Subject.OfGuest::new).toList();
+    }
+
+    private static boolean isSameFile(String one, String other) {
+        GuestPath first = GuestPath.parse(one);
+        GuestPath second = GuestPath.parse(other);
+        return (first == null || second == null) ? one.equals(other) : first.id() == second.id();
+    }
+
+    /** All of them, each with this file alone; oldest first. */
+    List<Change> all() {
+        return all.stream().map(later -> new Change(later.head, List.of(later.file))).toList();
+    }
+
+    /** Those that touched a setting, an object, or else the file; oldest first. */
+    List<ChangeHead> touching(Optional<ObjectKey> object, Optional<String> setting) {
+        return all.stream()
+                .filter(later -> object.isEmpty() || touches(later.file, object.get(), setting))
+                .map(Later::head)
+                .toList();
+    }
+
+    /** A later decision, not undone since, on a setting that differs between two contents. */
+    Optional<Decision> decisionOn(String path, Optional<byte[]> present, Optional<byte[]> planned)
+            throws IOException {
+        for (Map.Entry<Place, SettingChange> edit : settings(path, present, planned).entrySet()) {
+            Place place = edit.getKey();
+            // The order of lines is merged as text, and unused disks follow from attached ones.
+            if (edit.getValue().form() != ValueForm.LINES && !Disk.isUnused(place.setting)) {
+                List<Step> standing = standing(place, edit.getValue());
+                if (!standing.isEmpty()) {
+                    List<ChangeHead> by = standing.stream().map(Step::head).toList();
+                    return Optional.of(new Decision(place.key, place.setting, by));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The later changes of a setting, without those that were reversed since. */
+    private List<Step> standing(Place place, SettingChange planned) throws IOException {
+        List<Later> candidates =
+                all.stream()
+                        .filter(
+                                later ->
+                                        decidesAll(later, place.key)
+                                                || touches(
+                                                        later.file,
+                                                        place.key,
+                                                        Optional.of(place.setting)))
+                        .toList();
+        versions.load(
+                candidates.stream()
+                        .map(later -> new Change(later.head, List.of(later.file)))
+                        .toList());
+        KeyedItems items = new KeyedItems(place.key.kind(), place.setting);
+        List<Step> standing = new ArrayList<>();
+        for (Later later : candidates) {
+            SettingChange change =
+                    settings(
+                                    later.file.path(),
+                                    versions.before(later.file),
+                                    versions.after(later.file))
+                            .get(place);
+            List<String> before =
+                    items.touchedBy(planned, change == null ? planned.before() : change.before());
+            List<String> after = change == null ? before : items.touchedBy(planned, change.after());
+            if (before.equals(after) && !decidesAll(later, place.key)) {
+                continue;
+            }
+            int undoneFrom = standing.stream().map(Step::before).toList().lastIndexOf(after);
+            // An undo may take back several changes, and an ordinary edit only the last one.
+            boolean cancels =
+                    later.head.undo().isPresent()
+                            || (undoneFrom == standing.size() - 1 && !decidesAll(later, place.key));
+            if (undoneFrom >= 0 && cancels) {
+                standing.subList(undoneFrom, standing.size()).clear();
+            } else {
+                standing.add(new Step(later.head, before));
+            }
+        }
+        return standing;
+    }
+
+    /** Whether a change sets all settings of an object: a rollback, creation or removal. */
+    private static boolean decidesAll(Later later, ObjectKey key) {
+        boolean comesOrGoes =
+                later.file.objects().stream()
+                        .anyMatch(
+                                object ->
+                                        object.key().equals(key)
+                                                && object.effect() != ObjectChange.Effect.CHANGED);
+        return isRollback(later) || (comesOrGoes && !key.kind().isGuest());
+    }
+
+    /** A rollback chooses all settings of its snapshot, also those that stay the same. */
+    private static boolean isRollback(Later later) {
+        return new Change(later.head, List.of(later.file))
+                .objects().stream().anyMatch(object -> object.has(Event.RolledBack.class));
+    }
+
+    private static boolean touches(ChangedFile file, ObjectKey key, Optional<String> setting) {
+        return file.objects().stream()
+                .filter(
+                        object ->
+                                object.key().equals(key)
+                                        || object.key().equals(key.withSection(ObjectKey.PENDING)))
+                .flatMap(object -> object.settings().stream())
+                .map(SettingChange::name)
+                .anyMatch(
+                        name ->
+                                name.equals(GuestSettings.DELETE)
+                                        || setting.map(name::equals)
+                                                .orElse(!GuestSettings.isState(name)));
+    }
+
+    /** The settings that differ between two contents; of a guest, those that were chosen. */
+    private static Map<Place, SettingChange> settings(
+            String path, Optional<byte[]> before, Optional<byte[]> after) {
+        Optional<ObjectFile> earlier = ObjectFile.read(path, before);
+        Optional<ObjectFile> later = ObjectFile.read(path, after);
+        Map<Place, SettingChange> settings = new HashMap<>();
+        if (earlier.isEmpty() || later.isEmpty()) {
+            return settings;
+        }
+        GuestPath guest = GuestPath.parse(path);
+        Stream<ObjectChange> changes = earlier.get().changesTo(later.get()).stream();
+        if (guest != null) {
+            ObjectKey key = ObjectFile.keyOf(guest);
+            List<SettingChange> chosen =
+                    new GuestSettings(key, earlier.get())
+                            .changesTo(new GuestSettings(key, later.get()));
+            changes = Stream.of(new ObjectChange(key, ObjectChange.Effect.CHANGED, chosen));
+        }
+        changes.forEach(
+                change ->
+                        change.settings()
+                                .forEach(
+                                        setting ->
+                                                settings.put(
+                                                        new Place(change.key(), setting.name()),
+                                                        setting)));
+        return settings;
+    }
+}

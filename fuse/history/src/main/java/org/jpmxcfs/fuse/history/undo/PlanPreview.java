@@ -1,0 +1,149 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.SettingWords;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/** Says what a plan would do, in the words of the history. It shows no secret. */
+public final class PlanPreview {
+    /** Each question to Proxmox starts a program, which takes a second or two. */
+    private static final int GUESTS_ASKED_MAX = 3;
+
+    /**
+     * What would happen to one object or file.
+     *
+     * @param object such as {@code vm 103 db (running on node2)}
+     * @param what such as {@code memory 512 -> 4096}
+     * @param difference as {@code diff -u} has it, where settings do not say all
+     */
+    public record Item(String object, String what, List<String> difference) {
+        Item(String object, String what) {
+            this(Printable.line(object), Printable.line(what), List.of());
+        }
+    }
+
+    private final RestorationPlan plan;
+    private final List<Item> items = new ArrayList<>();
+    private final boolean asksProxmox;
+
+    private PlanPreview(RestorationPlan plan) {
+        this.plan = plan;
+        this.asksProxmox =
+                plan.actions().stream()
+                                .filter(action -> GuestPath.parse(action.path()) != null)
+                                .count()
+                        <= GUESTS_ASKED_MAX;
+    }
+
+    /** The items of all actions that have no obstacle. */
+    public static List<Item> of(RestorationPlan plan) {
+        PlanPreview preview = new PlanPreview(plan);
+        plan.actions().stream()
+                .filter(action -> RestorationPlan.obstacle(action).isEmpty())
+                .forEach(preview::add);
+        return List.copyOf(preview.items);
+    }
+
+    private void add(Action action) {
+        Optional<ObjectFile> present = ObjectFile.read(action.path(), action.present());
+        Optional<ObjectFile> planned =
+                ObjectFile.read(action.path(), Optional.ofNullable(action.content()));
+        int count = items.size();
+        if (present.isPresent() && planned.isPresent()) {
+            GuestPath guest = GuestPath.parse(action.path());
+            List<ObjectChange> changes = present.get().changesTo(planned.get());
+            if (guest == null) {
+                changes.forEach(change -> add(change.key().toString(), change));
+            } else {
+                addGuest(guest, action, changes);
+            }
+            if (items.size() > count
+                    && (action.kind() != Kind.REPLACE
+                            || present.get().otherLines().equals(planned.get().otherLines()))) {
+                return;
+            }
+        }
+        addFile(action);
+    }
+
+    private void addGuest(GuestPath guest, Action action, List<ObjectChange> changes) {
+        ObjectKey key = ObjectFile.keyOf(guest);
+        String name = GuestDefinition.of(action.present().orElseGet(action::content)).name();
+        String label = (key + " " + Names.toText(name)).strip() + " (" + place(guest, action) + ")";
+        Optional<GuestUpdate> update = action.guestUpdate();
+        if (update.isEmpty()) {
+            items.add(new Item(label, action.kind() == Kind.DELETE ? "is removed" : "comes back"));
+            return;
+        }
+        // An unused disk only ever goes because it is attached again; "removed" would alarm.
+        List<SettingChange> settings =
+                update.get().changes().stream()
+                        .filter(
+                                setting ->
+                                        !Disk.isUnused(setting.name())
+                                                || setting.after().isPresent())
+                        .toList();
+        add(label, new ObjectChange(key, ObjectChange.Effect.CHANGED, settings));
+        changes.stream()
+                .filter(change -> change.key().isSnapshot())
+                .forEach(change -> add(change.key().toString(), change));
+    }
+
+    private String place(GuestPath guest, Action action) {
+        Optional<Boolean> isRunning =
+                plan.target()
+                        .api()
+                        .filter(api -> asksProxmox && action.present().isPresent())
+                        .flatMap(api -> api.isRunning(guest));
+        return isRunning.map(runs -> runs ? "running " : "stopped ").orElse("")
+                + "on "
+                + guest.node();
+    }
+
+    private void add(String label, ObjectChange change) {
+        if (change.effect() != ObjectChange.Effect.CHANGED) {
+            boolean isAdded = change.effect() == ObjectChange.Effect.ADDED;
+            items.add(new Item(label, isAdded ? "comes back" : "is removed"));
+            return;
+        }
+        for (SettingChange setting : Disclosure.WITHOUT_SECRETS.of(change).settings()) {
+            items.add(new Item(label, SettingWords.of(change.key().kind(), setting)));
+        }
+    }
+
+    private void addFile(Action action) {
+        boolean isDirectory = action.content() == null && action.present().isEmpty();
+        String what =
+                switch (action.kind()) {
+                    case DELETE -> "is removed";
+                    case MAKE_DIRECTORY, CREATE -> "comes back";
+                    case REPLACE -> "changes";
+                };
+        boolean isShown = action.kind() == Kind.REPLACE && !TreePaths.isSecret(action.path());
+        items.add(
+                new Item(
+                        (isDirectory ? "directory " : "file ") + Printable.path(action.path()),
+                        what,
+                        isShown
+                                ? action.difference().masked().unified().stream()
+                                        .flatMap(String::lines)
+                                        .toList()
+                                : List.of()));
+    }
+}

@@ -1,0 +1,283 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.RefusedException;
+
+/**
+ * Plans to take back all changes that a filter selects, newest first, and skips those it cannot.
+ *
+ * <p>A <em>new guest</em> is one whose creation and all later changes are selected. Its changes are
+ * not reversed one by one, since a resize cannot be: its configuration is removed as it is. If that
+ * is refused, the guest keeps its firewall, pool and permissions too.
+ *
+ * <p>Findings and the refusal of a new guest show only after later changes were planned, so the
+ * planning is repeated with what it has learned.
+ */
+final class SelectionUndo {
+    private record NewGuest(GuestLife life, ChangeHead creation) {
+        boolean isChangedBy(Change change) {
+            return change.files().stream().anyMatch(file -> isConfiguration(file, life));
+        }
+    }
+
+    private final ChangeUndo.Context context;
+    private final ChangeFilter filter;
+    private final List<Change> changes = new ArrayList<>(); // newest first
+    private final Map<Long, NewGuest> newGuests = new HashMap<>(); // by life
+
+    // What earlier passes have learned.
+    private final Map<NewGuest, String> stayingGuests = new HashMap<>(); // with the reason
+    private final Set<String> avoidedFindings = new HashSet<>();
+
+    // The result of the last pass.
+    private final List<ChangeHead> undone = new ArrayList<>();
+    private final List<UndoPlan.Skipped> skipped = new ArrayList<>();
+
+    SelectionUndo(ChangeUndo.Context context, ChangeFilter filter) {
+        this.context = context;
+        this.filter = filter;
+    }
+
+    UndoPlan plan() throws IOException {
+        context.view()
+                .forEach(
+                        new ChangeQuery(
+                                Subject.OfPath.EVERYTHING,
+                                filter,
+                                Optional.empty(),
+                                Optional.empty(),
+                                true),
+                        change -> !isSelectable(change) || changes.add(change));
+        Collections.reverse(changes);
+        context.versions().load(changes);
+        findNewGuests();
+        Draft present = new Draft(context.target());
+        while (true) {
+            int stayingCount = stayingGuests.size();
+            Draft draft = pass(present);
+            if (stayingGuests.size() > stayingCount) {
+                continue;
+            }
+            List<String> findings = NewFindings.of(draft);
+            if (context.options().isForced() || !avoidedFindings.addAll(findings)) {
+                withoutUser().ifPresent(draft::note);
+                return new UndoPlan(
+                        List.copyOf(undone),
+                        List.copyOf(skipped),
+                        draft.notes(),
+                        findings,
+                        draft.plan());
+            }
+        }
+    }
+
+    private boolean isSelectable(Change change) {
+        return change.head().undo().isEmpty() && isDeliberate(change);
+    }
+
+    /** Routine changes are left as they are, except directories. */
+    private boolean isDeliberate(Change change) {
+        return change.objects().stream()
+                        .anyMatch(object -> !object.isRoutine() || object.file().isDirectory())
+                && !new ChangeUndo(context, change, Optional.empty()).isOnlyState();
+    }
+
+    private void findNewGuests() throws IOException {
+        Set<Long> selected =
+                changes.stream().map(change -> change.head().number()).collect(Collectors.toSet());
+        for (Change change : changes) {
+            for (ChangedFile file : change.files()) {
+                if (file.isOfGuest() && file.pathBefore().isEmpty()) {
+                    GuestLife life = context.view().guests().of(file.guest().orElseThrow());
+                    if (isFirstCreation(change, life)
+                            && (life.isDestroyed() || hasOnly(life, selected))) {
+                        newGuests.put(life.life(), new NewGuest(life, change.head()));
+                    }
+                }
+            }
+        }
+    }
+
+    /** A later creation only restores the guest's configuration. */
+    private static boolean isFirstCreation(Change change, GuestLife life) {
+        return life.periods().stream()
+                        .filter(period -> period.firstIndex() <= change.head().number())
+                        .count()
+                == 1;
+    }
+
+    private boolean hasOnly(GuestLife life, Set<Long> selected) throws IOException {
+        List<Change> others = new ArrayList<>();
+        context.view()
+                .forEach(
+                        ChangeQuery.of(new Subject.OfGuest(life), ChangeFilter.ALL),
+                        change -> {
+                            Change own = configurationPart(change, life);
+                            if (!selected.contains(change.head().number()) && isDeliberate(own)) {
+                                others.add(own);
+                            }
+                            return others.isEmpty();
+                        });
+        return others.isEmpty();
+    }
+
+    private static Change configurationPart(Change change, GuestLife life) {
+        return change.narrowed(
+                file -> isConfiguration(file, life) ? Optional.of(file) : Optional.empty());
+    }
+
+    private static boolean isConfiguration(ChangedFile file, GuestLife life) {
+        return file.isOfGuest() && file.isOf(life);
+    }
+
+    private static boolean isConfiguration(ChangedFile file, List<NewGuest> guests) {
+        return guests.stream().anyMatch(guest -> isConfiguration(file, guest.life));
+    }
+
+    private Draft pass(Draft present) throws IOException {
+        undone.clear();
+        skipped.clear();
+        Set<Long> takenBack = new HashSet<>();
+        Draft draft = new Draft(present);
+        for (Change change : changes) {
+            List<NewGuest> guests =
+                    newGuests.values().stream().filter(guest -> guest.isChangedBy(change)).toList();
+            try {
+                Draft next = undo(change, guests, draft, takenBack);
+                takenBack.add(change.head().number());
+                if (next.differsFrom(draft)
+                        || guests.stream().anyMatch(guest -> !guest.life.isDestroyed())) {
+                    undone.add(change.head());
+                }
+                draft = next;
+            } catch (RefusedException refused) {
+                skipped.add(new UndoPlan.Skipped(change.head(), refused.getMessage()));
+                guests.stream()
+                        .filter(guest -> isRemovedWith(change, guest))
+                        .forEach(guest -> stayingGuests.putIfAbsent(guest, refused.getMessage()));
+            }
+        }
+        return draft;
+    }
+
+    private static boolean isRemovedWith(Change change, NewGuest guest) {
+        return !guest.life.isDestroyed() && guest.creation.equals(change.head());
+    }
+
+    /** Takes a change back. Of the new guests that it touches, only a creation is planned. */
+    private Draft undo(Change change, List<NewGuest> guests, Draft before, Set<Long> takenBack)
+            throws IOException {
+        for (NewGuest guest : guests) {
+            requireRemovable(guest, change);
+        }
+        List<NewGuest> unplanned =
+                guests.stream().filter(guest -> !isRemovedWith(change, guest)).toList();
+        Change rest =
+                change.narrowed(
+                        file ->
+                                isConfiguration(file, unplanned)
+                                        ? Optional.empty()
+                                        : Optional.of(file));
+        ChangeUndo undo = new ChangeUndo(context, rest, Optional.empty());
+        Draft next = undo.applyTo(before, takenBack, newGuests.keySet());
+        if (!next.differsFrom(before)) {
+            undo.requireNoPendingUndo(before);
+        }
+        List<String> secrets = undo.secretsBetween(before, next);
+        if (!secrets.isEmpty() && hasRevokedSecret(rest, before, next)) {
+            throw new RefusedException(
+                    "it was left out because of a secret (%s)"
+                            .formatted(String.join(" | ", secrets)),
+                    "if that is wanted, run 'jpmxcfs undo %s'".formatted(change.head().label()));
+        }
+        for (NewGuest guest : stayingGuests.keySet()) {
+            if (change.head().number() > guest.creation.number()
+                    && NamedGuests.between(before, next).all().contains(guest.life.path().id())) {
+                requireRemovable(guest, change);
+            }
+        }
+        if (!avoidedFindings.isEmpty() && next.differsFrom(before)) {
+            List<String> findings =
+                    NewFindings.of(next).stream().filter(avoidedFindings::contains).toList();
+            if (!findings.isEmpty()) {
+                throw NewFindings.refusal(findings);
+            }
+        }
+        secrets.forEach(next::note);
+        return next;
+    }
+
+    /** The removal of a guest revokes none of its secrets, so they come back with it. */
+    private boolean hasRevokedSecret(Change change, Draft before, Draft after) throws IOException {
+        List<ChangedFile> removedGuests =
+                change.objects().stream()
+                        .filter(
+                                object ->
+                                        object.has(Event.Destroyed.class)
+                                                || object.has(Event.DestructionBegun.class)
+                                                || object.has(Event.MovedAside.class))
+                        .map(ChangedObject::file)
+                        .toList();
+        Change others =
+                change.narrowed(
+                        file ->
+                                removedGuests.contains(file)
+                                        ? Optional.empty()
+                                        : Optional.of(file));
+        return !new ChangeUndo(context, others, Optional.empty())
+                .secretsBetween(before, after)
+                .isEmpty();
+    }
+
+    private void requireRemovable(NewGuest guest, Change change) throws RefusedException {
+        if (stayingGuests.containsKey(guest)) {
+            throw new RefusedException(
+                    guest.creation.equals(change.head())
+                            ? stayingGuests.get(guest)
+                            : "%s is not removed, and stays as it is; see change %s"
+                                    .formatted(guest.life.key(), guest.creation.label()),
+                    "");
+        }
+    }
+
+    /** Warns of changes in the same period whose user is unknown, and may be the selected one. */
+    private Optional<String> withoutUser() throws IOException {
+        ChangeFilter ofAll =
+                new ChangeFilter(filter.since(), filter.until(), Optional.empty(), filter.path());
+        List<String> labels = new ArrayList<>();
+        context.view()
+                .forEach(
+                        ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAll),
+                        change -> {
+                            Author by = change.head().by();
+                            if (!by.isKnown() || (by.isApiWorker() && by.apiUser().isEmpty())) {
+                                labels.add(change.head().label());
+                            }
+                            return true;
+                        });
+        return labels.isEmpty() || filter.by().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "changes whose user is unknown are not selected: "
+                                + String.join(", ", labels));
+    }
+}

@@ -1,0 +1,102 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.OrderStatus;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
+
+/**
+ * What an undo would do. It can be shown before it is carried out.
+ *
+ * @param changes those that it takes back, newest first
+ * @param skipped selected changes that it cannot take back
+ * @param notes sentences about what does not come back
+ * @param findings what it breaks, a line for each; there are none unless it is forced
+ */
+public record UndoPlan(
+        List<ChangeHead> changes,
+        List<Skipped> skipped,
+        List<String> notes,
+        List<String> findings,
+        RestorationPlan files) {
+
+    /** A change that stays, with the reason and the remedy. */
+    public record Skipped(ChangeHead change, String reason) {}
+
+    public boolean isEmpty() {
+        return files.actions().isEmpty();
+    }
+
+    /**
+     * Carries it out as one change of the history. If it fails halfway, the same undo finishes it.
+     *
+     * @param by the process that writes
+     * @param numberedBy see {@link #numberedBy}
+     * @return the preview with the result
+     */
+    public UndoReport carryOut(UndoReport preview, Author by, Optional<String> numberedBy)
+            throws IOException {
+        List<Action> actions = files.actions();
+        if (actions.isEmpty()) {
+            return preview.with(List.of(), List.of(), Optional.empty());
+        }
+        UndoNote note =
+                new UndoNote(
+                        by.uid(),
+                        by.loginUid(),
+                        by.pid(),
+                        by.program(),
+                        Names.ofText(new AuthorText().user(by)),
+                        task(numberedBy),
+                        actions.stream().map(Action::path).toList());
+        String path = note.write(files.target().files(), System.currentTimeMillis());
+        try {
+            List<Action> done = new ArrayList<>();
+            Optional<String> trouble = files.carryOut(actions, done::add);
+            return preview.with(done, files.remarks(), trouble);
+        } finally {
+            discard(path);
+        }
+    }
+
+    /**
+     * The name of a node that numbers changes by itself; empty if all members number them alike.
+     */
+    public static Optional<String> numberedBy(NodeStatus node) {
+        OrderStatus.Mode mode = node.order().mode();
+        return mode == OrderStatus.Mode.RAFT || mode == OrderStatus.Mode.LOCAL
+                ? Optional.empty()
+                : Optional.of(node.daemon().node());
+    }
+
+    private String task(Optional<String> numberedBy) throws IOException {
+        boolean isInCluster =
+                files.target().files().kind(CorosyncConf.PATH) != SharedFiles.Kind.NOTHING;
+        LongSummaryStatistics numbers =
+                changes.stream().mapToLong(ChangeHead::number).summaryStatistics();
+        return new UndoRange(
+                        numbers.getMin(), numbers.getMax(), numberedBy.filter(node -> isInCluster))
+                .request();
+    }
+
+    private void discard(String note) {
+        try {
+            files.target().files().delete(note);
+        } catch (IOException withoutQuorum) {
+            // It expires, and the next undo deletes it. The result of this one must not be hidden.
+        }
+    }
+}

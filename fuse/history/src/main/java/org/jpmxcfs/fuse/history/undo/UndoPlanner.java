@@ -1,0 +1,139 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.EditSearch;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.CompleteListing;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.ProgressListener;
+
+/**
+ * Plans to take changes back and to keep later ones. A change is taken back as a whole or not at
+ * all. Planning writes nothing.
+ */
+public final class UndoPlanner {
+    private final HistoryView view;
+    private final OpenPast past;
+    private final ChangeUndo.Context context;
+
+    /** The past must be opened after the view, so that it has all of the view's entries. */
+    public UndoPlanner(
+            HistoryView view,
+            OpenPast past,
+            RestorationTarget target,
+            ProgressListener progress,
+            UndoOptions options) {
+        this.view = view;
+        this.past = past;
+        this.context =
+                new ChangeUndo.Context(
+                        view, new FileVersions(past.timeline(), progress), target, options);
+    }
+
+    /**
+     * Plans to undo the change that an entry is part of.
+     *
+     * @throws RefusedException if there is no such change, or if it cannot be undone
+     */
+    public UndoPlan of(long number) throws IOException {
+        return plan(find(number), Optional.empty());
+    }
+
+    /**
+     * The same for a change of a guest, as a whole, or for what a change did at or below a path.
+     */
+    public UndoPlan of(long number, Subject subject) throws IOException {
+        past.timeline().requireHeld(number);
+        Optional<Change> whole = view.change(number);
+        Optional<Change> part = Optional.empty();
+        if (whole.isPresent()) {
+            long last = whole.get().head().number();
+            ChangeFilter only =
+                    new ChangeFilter(
+                            Optional.of(Moment.after(last - 1)),
+                            Optional.of(Moment.after(last)),
+                            Optional.empty(),
+                            path -> true);
+            ChangeQuery query =
+                    new ChangeQuery(subject, only, Optional.empty(), Optional.empty(), true);
+            part = view.newest(query, 1).stream().findFirst();
+        }
+        if (part.isEmpty() && subject instanceof Subject.OfPath) {
+            part = ofJournal(subject.path(), number);
+        }
+        if (part.isEmpty()) {
+            throw new RefusedException(
+                    "%s has no change %d".formatted(Printable.path(subject.path()), number),
+                    "'jpmxcfs history PATH' lists them");
+        }
+        return subject instanceof Subject.OfGuest
+                ? plan(whole.orElseThrow(), Optional.empty())
+                : plan(part.get(), Optional.of(subject.path()));
+    }
+
+    /** Plans to undo all selected changes, newest first, and lists those that cannot be undone. */
+    public UndoPlan ofAll(ChangeFilter filter) throws IOException {
+        return new SelectionUndo(context, filter).plan();
+    }
+
+    private Change find(long number) throws IOException {
+        if (number > past.timeline().lastIndex()) {
+            throw new UserException(
+                    "there is no change %d yet; 'jpmxcfs history' lists them".formatted(number));
+        }
+        past.timeline().requireHeld(number);
+        return view.change(number)
+                .orElseThrow(
+                        () ->
+                                new RefusedException(
+                                        "there is no change " + number,
+                                        "'jpmxcfs history' lists them"));
+    }
+
+    /** A change of a file that the view leaves out, such as the state of a service. */
+    private Optional<Change> ofJournal(String path, long number) throws IOException {
+        LiveHistory history = past.history(ProgressListener.NONE);
+        return new EditSearch(history, path)
+                .with(number)
+                .filter(change -> change.takeover() == null && !HistoryView.covers(change.place()))
+                .map(change -> CompleteListing.changeOf(change, history.nodes()));
+    }
+
+    private UndoPlan plan(Change change, Optional<String> named) throws IOException {
+        context.versions().load(List.of(change));
+        try {
+            ChangeUndo undo = new ChangeUndo(context, change, named);
+            Draft present = new Draft(context.target());
+            Draft draft = undo.applyTo(present, Set.of(), Set.of());
+            RestorationPlan files = draft.plan();
+            if (files.actions().isEmpty()) {
+                undo.requireUndone(present);
+            }
+            List<String> findings = NewFindings.of(draft);
+            if (!findings.isEmpty() && !context.options().isForced()) {
+                throw NewFindings.refusal(findings);
+            }
+            undo.secretsBetween(present, draft).forEach(draft::note);
+            return new UndoPlan(List.of(change.head()), List.of(), draft.notes(), findings, files);
+        } catch (RefusedException refused) {
+            throw new RefusedException(
+                    "change %s cannot be undone: %s"
+                            .formatted(change.head().label(), refused.reason()),
+                    refused.remedy());
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.log.model.Names;
+
+/**
+ * What an undo would do and what it has done, for people and programs. It shows no secret.
+ *
+ * @param plan identifies what it would write
+ * @param findings what a forced undo breaks
+ * @param written the paths that were changed and read back
+ * @param remarks sentences about the result, such as that a change is pending
+ * @param trouble why it has stopped; null if it has not
+ */
+public record UndoReport(
+        List<Listed> changes,
+        List<Listed> skipped,
+        List<PlanPreview.Item> items,
+        List<String> notes,
+        List<String> findings,
+        String plan,
+        boolean done,
+        List<String> written,
+        List<String> remarks,
+        String trouble) {
+
+    /**
+     * A change of the history.
+     *
+     * @param changeName null if it has none
+     * @param reason why it cannot be undone; null if it can
+     */
+    public record Listed(
+            long number, String changeName, long timeMillis, String user, String reason) {
+        private static Listed of(ChangeHead head, String reason) {
+            String user = head.by().isKnown() ? new AuthorText().user(head.by()) : head.node();
+            return new Listed(
+                    head.number(),
+                    head.name().map(ChangeName::toString).orElse(null),
+                    head.timeMillis(),
+                    user,
+                    reason);
+        }
+    }
+
+    /** The report before anything is written. */
+    public static UndoReport preview(UndoPlan plan) {
+        return new UndoReport(
+                plan.changes().stream().map(head -> Listed.of(head, null)).toList(),
+                plan.skipped().stream().map(one -> Listed.of(one.change(), one.reason())).toList(),
+                PlanPreview.of(plan.files()),
+                plan.notes(),
+                plan.findings(),
+                plan.files().digest(),
+                false,
+                List.of(),
+                List.of(),
+                null);
+    }
+
+    /** This preview with the result. */
+    UndoReport with(List<Action> carriedOut, List<String> said, Optional<String> failure) {
+        return new UndoReport(
+                changes,
+                skipped,
+                items,
+                notes,
+                findings,
+                plan,
+                failure.isEmpty(),
+                carriedOut.stream().map(action -> Names.toText(action.path())).toList(),
+                said,
+                failure.orElse(null));
+    }
+}

@@ -1,0 +1,373 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.util.List;
+import java.util.Set;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.undo.Verdict.Treatment;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
+
+/**
+ * For each kind of event: whether an undo reverses it, or why not and what to run instead.
+ *
+ * <p>It looks at the event alone. What it lets pass is merged with the present files by {@code
+ * undo.reversal}, which may still refuse. A test compares {@code docs/reference/undo.md} with it.
+ *
+ * @param object the one that the events happened to
+ * @param isNamed whether the user has named its file, and so takes the risk for a state
+ */
+record UndoTable(ChangedObject object, boolean isNamed) implements Event.Visitor<Verdict> {
+    static final String OTHER_MEMBERS = "it changed the members of the cluster";
+
+    /** Files that record what was applied or handed out, beside those that services rewrite. */
+    private static final Set<String> STATES =
+            Set.of("sdn/.running-config", "priv/ipam.db", "priv/macs.db", "priv/pve-root-ca.srl");
+
+    // --- any object ------------------------------------------------------------------------------
+
+    @Override
+    public Verdict edited(Event.Edited event) {
+        return reversing(event.section().settings());
+    }
+
+    @Override
+    public Verdict created(Event.Created event) {
+        return Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict removed(Event.Removed event) {
+        return reversingRemoval();
+    }
+
+    @Override
+    public Verdict sectionCreated(Event.SectionCreated event) {
+        return Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict sectionRemoved(Event.SectionRemoved event) {
+        return reversing(event.section().settings());
+    }
+
+    @Override
+    public Verdict renamed(Event.Renamed event) {
+        return Verdict.REVERSED;
+    }
+
+    // --- guests ----------------------------------------------------------------------------------
+
+    @Override
+    public Verdict guestCreated(Event.GuestCreated event) {
+        return Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict cloned(Event.Cloned event) {
+        return Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict restored(Event.Restored event) {
+        return event.isOverwritten() ? dataStay("the backup") : Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict destroyed(Event.Destroyed event) {
+        return reversingRemoval();
+    }
+
+    @Override
+    public Verdict destructionBegun(Event.DestructionBegun event) {
+        return reversingRemoval();
+    }
+
+    @Override
+    public Verdict movedAside(Event.MovedAside event) {
+        return reversingRemoval();
+    }
+
+    @Override
+    public Verdict migrated(Event.Migrated event) {
+        return Verdict.refused(
+                "%s was migrated to %s, and may run there".formatted(object.key(), event.to()),
+                command("migrate", event.from()) + " moves it back");
+    }
+
+    @Override
+    public Verdict snapshotTaken(Event.SnapshotTaken event) {
+        return Verdict.refused(
+                "the snapshot %s of %s has data on a storage".formatted(event.name(), object.key()),
+                command("delsnapshot", event.name()) + " removes it");
+    }
+
+    @Override
+    public Verdict snapshotDeleted(Event.SnapshotDeleted event) {
+        return Verdict.refused(
+                "the data of the snapshot %s of %s are gone".formatted(event.name(), object.key()),
+                "restore a backup of that time");
+    }
+
+    @Override
+    public Verdict rolledBack(Event.RolledBack event) {
+        return dataStay("the snapshot" + event.snapshot().map(" "::concat).orElse(""));
+    }
+
+    @Override
+    public Verdict madeTemplate(Event.MadeTemplate event) {
+        return Verdict.refused(
+                object.key() + " has become a template, and its disks with it",
+                command("clone", "NEWID --full") + " makes a guest of it");
+    }
+
+    @Override
+    public Verdict pendingSet(Event.PendingSet event) {
+        return reversing(List.of(event.setting()));
+    }
+
+    @Override
+    public Verdict pendingReverted(Event.PendingReverted event) {
+        return reversing(List.of(event.setting()));
+    }
+
+    @Override
+    public Verdict pendingApplied(Event.PendingApplied event) {
+        return reversing(event.settings());
+    }
+
+    @Override
+    public Verdict cloudInitRegenerated(Event.CloudInitRegenerated event) {
+        return new Verdict(
+                Treatment.LEFT,
+                "the cloud-init drive of %s was written from its settings".formatted(object.key()),
+                "undo the change of those, then run " + command("cloudinit update", ""));
+    }
+
+    @Override
+    public Verdict bookkeeping(Event.Bookkeeping event) {
+        return new Verdict(
+                Treatment.LEFT,
+                "Proxmox has only updated its own notes on " + object.key(),
+                event.section()
+                                .setting(GuestSettings.LOCK)
+                                .flatMap(SettingChange::after)
+                                .isPresent()
+                        ? command("unlock", "") + " removes a lock"
+                        : "'jpmxcfs undo %s' lists its other changes"
+                                .formatted(object.key().name()));
+    }
+
+    // --- disks of guests -------------------------------------------------------------------------
+
+    @Override
+    public Verdict diskAdded(Event.DiskAdded event) {
+        return Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict diskAttached(Event.DiskAttached event) {
+        return Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict diskDetached(Event.DiskDetached event) {
+        return Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict diskResized(Event.DiskResized event) {
+        return Verdict.refused(
+                name(event.after()) + " was resized, and a disk cannot shrink",
+                "restore a backup, or copy its data to a smaller disk");
+    }
+
+    @Override
+    public Verdict diskMoved(Event.DiskMoved event) {
+        Disk from = event.from();
+        return Verdict.refused(
+                "%s was moved to %s, which has its newest data"
+                        .formatted(name(from), event.to().volume()),
+                moveCommand(object.key(), from.setting() + " " + from.storage())
+                        + " moves it back");
+    }
+
+    @Override
+    public Verdict diskReplaced(Event.DiskReplaced event) {
+        Disk from = event.from();
+        return Verdict.refused(
+                "%s got the volume %s, which may have newer data"
+                        .formatted(name(from), event.to().volume()),
+                "%s moves the data back, and %s attaches the old volume"
+                        .formatted(
+                                moveCommand(object.key(), from.setting() + " " + from.storage()),
+                                command("set", "--" + from.setting() + " " + from.volume())));
+    }
+
+    @Override
+    public Verdict diskReassigned(Event.DiskReassigned event) {
+        String options =
+                "%s --target-vmid %s --target-%s %s"
+                        .formatted(
+                                event.to().setting(),
+                                event.source().name(),
+                                event.target().kind() == ObjectKind.VM ? "disk" : "volume",
+                                event.from().setting());
+        return Verdict.refused(
+                "%s of %s was given to %s, and renamed"
+                        .formatted(event.from().setting(), event.source(), event.target()),
+                moveCommand(event.target(), options) + " gives it back");
+    }
+
+    @Override
+    public Verdict diskDestroyed(Event.DiskDestroyed event) {
+        return Verdict.refused(
+                "%s was destroyed, with the data of %s"
+                        .formatted(name(event.disk()), event.disk().volume()),
+                "restore it from a backup");
+    }
+
+    @Override
+    public Verdict diskRemoved(Event.DiskRemoved event) {
+        return Verdict.REVERSED;
+    }
+
+    // --- secrets and the cluster -----------------------------------------------------------------
+
+    @Override
+    public Verdict passwordChanged(Event.PasswordChanged event) {
+        return event.effect() == Effect.ADDED ? Verdict.REVERSED : returningSecret("password");
+    }
+
+    @Override
+    public Verdict secretChanged(Event.SecretChanged event) {
+        return event.effect() == Effect.ADDED ? Verdict.REVERSED : returningSecret("secret");
+    }
+
+    @Override
+    public Verdict sdnApplied(Event.SdnApplied event) {
+        return unlessNamed(
+                "it applied SDN, and the network would not follow its record",
+                "undo the changes of zones, VNets and subnets, then apply again: 'pvesh set /cluster/sdn'");
+    }
+
+    @Override
+    public Verdict nodeJoined(Event.NodeJoined event) {
+        return unlessNamed(
+                OTHER_MEMBERS, "remove the node with 'pvecm delnode' or 'jpmxcfs node remove'");
+    }
+
+    @Override
+    public Verdict nodeLeft(Event.NodeLeft event) {
+        return unlessNamed(
+                OTHER_MEMBERS, "add the node with 'pvecm add' or 'jpmxcfs cluster invite'");
+    }
+
+    // --- plain files -----------------------------------------------------------------------------
+
+    @Override
+    public Verdict fileChanged(Event.FileChanged event) {
+        if (isState(object.file().path())) {
+            return state();
+        }
+        boolean hadSecret =
+                event.effect() != Effect.ADDED
+                        && !object.file().isDirectory()
+                        && TreePaths.isSecret(object.file().path());
+        return hadSecret ? returningSecret("secret") : Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict fileMoved(Event.FileMoved event) {
+        return object.file().paths().stream().anyMatch(UndoTable::isState)
+                ? state()
+                : Verdict.REVERSED;
+    }
+
+    @Override
+    public Verdict unchanged(Event.Unchanged event) {
+        return Verdict.REVERSED;
+    }
+
+    // --- parts of entries ------------------------------------------------------------------------
+
+    private static boolean isState(String path) {
+        return STATES.contains(path) || BackgroundPaths.isOfServices(path);
+    }
+
+    private Verdict state() {
+        return unlessNamed(
+                Printable.path(object.file().path()) + " records a state, and is no configuration",
+                "undo the change that caused it");
+    }
+
+    private Verdict unlessNamed(String reason, String remedy) {
+        return isNamed ? Verdict.REVERSED : Verdict.refused(reason, remedy);
+    }
+
+    private Verdict dataStay(String source) {
+        return new Verdict(
+                Treatment.PARTLY_REVERSED,
+                "%s: the data of its disks stay those of %s; only a backup brings the others back"
+                        .formatted(object.key(), source),
+                "");
+    }
+
+    private Verdict reversingRemoval() {
+        return reversing(
+                object.sections().stream()
+                        .flatMap(section -> section.settings().stream())
+                        .toList());
+    }
+
+    /** The settings get their earlier values, and those with a secret are named. */
+    private Verdict reversing(List<SettingChange> settings) {
+        List<String> secrets =
+                settings.stream()
+                        .filter(UndoTable::hadSecret)
+                        .map(SettingChange::name)
+                        .distinct()
+                        .toList();
+        return secrets.isEmpty()
+                ? Verdict.REVERSED
+                : returningSecret("secret in " + String.join(", ", secrets));
+    }
+
+    private static boolean hadSecret(SettingChange setting) {
+        return setting.before().filter(value -> value.contains(SecretSettings.MASK)).isPresent();
+    }
+
+    private Verdict returningSecret(String noun) {
+        return new Verdict(
+                Treatment.RETURNS_SECRET,
+                "%s: its earlier %s comes back".formatted(object.key(), noun),
+                "");
+    }
+
+    private String name(Disk disk) {
+        return disk.setting() + " of " + object.key();
+    }
+
+    private String command(String verb, String arguments) {
+        return command(object.key(), verb, arguments);
+    }
+
+    private static String moveCommand(ObjectKey guest, String arguments) {
+        return command(
+                guest, guest.kind() == ObjectKind.VM ? "disk move" : "move-volume", arguments);
+    }
+
+    /** Such as {@code 'qm migrate 103 pve1'}, with the quotes. */
+    private static String command(ObjectKey guest, String verb, String arguments) {
+        String tool = guest.kind() == ObjectKind.VM ? "qm" : "pct";
+        return "'" + String.join(" ", tool, verb, guest.name(), arguments).strip() + "'";
+    }
+}

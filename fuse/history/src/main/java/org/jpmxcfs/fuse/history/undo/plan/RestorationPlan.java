@@ -1,0 +1,301 @@
+package org.jpmxcfs.fuse.history.undo.plan;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.GuestLives;
+import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.Subnet;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
+import org.jpmxcfs.fuse.proxmox.check.FindingCode;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.Sha256;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
+
+/**
+ * The actions that give files an earlier or prepared content. The plan can be shown before it is
+ * carried out; a file that others change in between is not written.
+ *
+ * <p>{@link ActionPlanner} finds the actions, and {@link PlanWriter} writes them.
+ */
+public final class RestorationPlan {
+    private final RestorationTarget target;
+    private final List<Action> actions;
+    private final Set<String> kept;
+    private final List<String> notes;
+    private final List<String> remarks = new ArrayList<>();
+
+    public enum Kind {
+        DELETE,
+        MAKE_DIRECTORY,
+        CREATE,
+        REPLACE;
+
+        /** Its name in JSON. */
+        public String word() {
+            return this == MAKE_DIRECTORY ? "mkdir" : name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * One change of the tree.
+     *
+     * @param content null for directories and deletions
+     * @param present the content when the plan was made; empty if there was no file
+     * @param refusal why it will not be carried out, with the remedy
+     */
+    public record Action(
+            Kind kind,
+            String path,
+            byte[] content,
+            Optional<byte[]> present,
+            Optional<String> refusal) {
+        Action(Kind kind, String path, byte[] content, Optional<byte[]> present) {
+            this(kind, path, content, present, Optional.empty());
+        }
+
+        /** The present size; 0 if there is no file. */
+        public long sizeNow() {
+            return present.map(bytes -> bytes.length).orElse(0);
+        }
+
+        public FileDifference difference() {
+            return new FileDifference(path, present.orElse(null), path, content);
+        }
+
+        /** The settings that it changes, if it replaces the configuration of a guest. */
+        public Optional<GuestUpdate> guestUpdate() {
+            GuestPath guest = GuestPath.parse(path);
+            if (guest == null || kind != Kind.REPLACE) {
+                return Optional.empty();
+            }
+            return GuestUpdate.of(guest, present, wanted());
+        }
+
+        /** The content afterwards; empty if there is no file then. */
+        public Optional<byte[]> wanted() {
+            return Optional.ofNullable(content);
+        }
+    }
+
+    /**
+     * An action with the way to carry it out.
+     *
+     * @param update its requests to Proxmox's API; empty if the file is written directly
+     */
+    public record Step(Action action, Optional<ApiUpdate> update) {}
+
+    RestorationPlan(
+            RestorationTarget target, List<Action> actions, Set<String> kept, List<String> notes) {
+        this.target = target;
+        this.actions = List.copyOf(actions);
+        this.kept = Set.copyOf(kept);
+        this.notes = List.copyOf(notes);
+    }
+
+    /** Plans to restore a path as of a moment. If exact, files that were created since then go. */
+    public static RestorationPlan of(
+            OpenPast past,
+            String path,
+            Moment moment,
+            RestorationTarget now,
+            boolean isExact,
+            GuestLives lives,
+            ProgressListener progress)
+            throws IOException {
+        try (PastState then = past.at(moment, progress)) {
+            return new ActionPlanner(now, isExact).plan(then, path, past.isAlone(), lives);
+        }
+    }
+
+    /**
+     * Plans to write files, and to delete those without a content. If exact, a file may replace a
+     * directory.
+     */
+    public static RestorationPlan of(
+            SortedMap<String, byte[]> wanted, SharedFiles now, boolean isExact) throws IOException {
+        return of(wanted, RestorationTarget.of(now), isExact);
+    }
+
+    /** The same, for a tree whose guests may be changed through Proxmox's API. */
+    public static RestorationPlan of(
+            SortedMap<String, byte[]> wanted, RestorationTarget target, boolean isExact)
+            throws IOException {
+        return new ActionPlanner(target, isExact).plan(wanted, Collections.emptySortedMap());
+    }
+
+    /**
+     * Plans to write files, to make directories, and to delete directories that would be empty.
+     *
+     * @param directories for each path, whether a directory is to be there
+     */
+    public static RestorationPlan of(
+            SortedMap<String, byte[]> files,
+            SortedMap<String, Boolean> directories,
+            RestorationTarget target)
+            throws IOException {
+        return new ActionPlanner(target, false).plan(files, directories);
+    }
+
+    public List<Action> actions() {
+        return actions;
+    }
+
+    /** All actions in the order in which they are carried out, each with its requests. */
+    public List<Step> steps() {
+        return StepOrder.of(actions(), target);
+    }
+
+    /** Paths that did not exist then or still hold true, and are kept. */
+    public Set<String> kept() {
+        return kept;
+    }
+
+    public RestorationTarget target() {
+        return target;
+    }
+
+    /** Refuses a file that has changed since a plan was made for it. */
+    public static void requireUnchanged(
+            String path, Optional<byte[]> seen, Optional<byte[]> present) throws RefusedException {
+        if (!Versions.isSame(seen, present)) {
+            throw new RefusedException(
+                    Printable.path(path) + " was changed a moment ago", "run the command again");
+        }
+    }
+
+    /** Sentences about what the plan leaves as it is, or cannot bring back. */
+    public List<String> notes() {
+        return notes;
+    }
+
+    /** Sentences about what was carried out so far, such as that a change is pending. */
+    public List<String> remarks() {
+        return List.copyOf(remarks);
+    }
+
+    /** The findings of {@code check} that the tree would have afterwards, and does not have now. */
+    public List<ConfigCheck.Finding> newFindings() throws IOException {
+        return addedFaults().stream()
+                .map(ConfigFault::finding)
+                .filter(finding -> !finding.hint())
+                .toList();
+    }
+
+    /** The same with hints, as faults. */
+    public List<ConfigFault> addedFaults() throws IOException {
+        Map<String, Optional<byte[]>> changes = new HashMap<>();
+        for (Action action : actions()) {
+            if (action.refusal.isEmpty()) {
+                changes.put(action.path, Optional.ofNullable(action.content));
+            }
+        }
+        // The API registers a subnet with the IPAM, which the planned files do not show.
+        boolean registersSubnets =
+                steps().stream()
+                        .anyMatch(
+                                it ->
+                                        it.update().isPresent()
+                                                && it.action().path.equals(Subnet.PATH));
+        return ConfigCheck.addedBy(target.files(), changes).stream()
+                .filter(it -> !registersSubnets || it.code() != FindingCode.SUBNET_NOT_IN_IPAM)
+                .toList();
+    }
+
+    /** Identifies what the plan does, so that a later request can ask for exactly that. */
+    public String digest() {
+        MessageDigest digest = Sha256.begin();
+        for (Action action : actions()) {
+            byte[] path = Names.toBytes(action.path);
+            for (byte[] part : new byte[][] {path, action.present.orElse(null), action.content}) {
+                digest.update(Names.toBytes((part == null ? "-" : part.length) + "\0"));
+                digest.update(part == null ? new byte[0] : part);
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** Why an action will not be carried out, as far as that is known before; for users. */
+    public static Optional<String> obstacle(Action action) {
+        return action.content != null && RemovedContent.isIn(action.content)
+                ? Optional.of(
+                        "this content was removed from the history; restore an earlier or later one")
+                : action.refusal;
+    }
+
+    /** Replaces a file atomically, and reads it back. Returns why that failed, for users. */
+    public Optional<String> carryOut(Action action) {
+        return carryOut(List.of(action), done -> {});
+    }
+
+    /**
+     * Carries out all actions, or none if one has an obstacle, a lock is held or a file has
+     * changed. Returns why it failed; the actions that were passed to {@code done} have happened.
+     */
+    public Optional<String> carryOut(List<Action> together, Consumer<Action> done) {
+        Optional<String> obstacle =
+                together.stream().flatMap(action -> obstacle(action).stream()).findFirst();
+        if (obstacle.isPresent()) {
+            return obstacle;
+        }
+        try {
+            new PlanWriter(target, remarks::add).write(StepOrder.of(together, target), done);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(reason(e));
+        }
+    }
+
+    // An existing file is replaced, so only the configuration of the same guest elsewhere can
+    // conflict.
+    private static String reason(IOException failure) {
+        if (failure instanceof FileAlreadyExistsException) {
+            return "this guest is configured elsewhere; move or delete that first";
+        }
+        return failure instanceof FileSystemException refused && refused.getReason() != null
+                ? refused.getReason()
+                : FailureText.of(failure);
+    }
+
+    /**
+     * Whether two versions of corosync.conf list different nodes; false if the present one lists
+     * none.
+     */
+    public static boolean haveOtherMembers(Optional<byte[]> present, Optional<byte[]> other) {
+        return !members(present).isEmpty() && !members(present).equals(members(other));
+    }
+
+    private static List<ConfiguredCluster.Node> members(Optional<byte[]> conf) {
+        return conf.map(Conf::of)
+                .flatMap(Conf::parsed)
+                .map(ConfiguredCluster::nodes)
+                .orElse(List.of());
+    }
+}

@@ -1,0 +1,59 @@
+package org.jpmxcfs.fuse.history.undo.plan;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.RunningGuests;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * The present tree, into which the past is written back.
+ *
+ * @param api Proxmox's API, through which guests are changed; empty to write their files directly
+ */
+public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
+    /** A tree without Proxmox's tools. */
+    public static RestorationTarget of(SharedFiles files) {
+        return new RestorationTarget(files, Optional.empty());
+    }
+
+    /** Tells which volumes of a guest are known to be destroyed. */
+    public Predicate<String> destroyedVolumes(GuestPath guest) {
+        return volume -> api.filter(known -> known.isDestroyed(guest.node(), volume)).isPresent();
+    }
+
+    /** Refuses a guest on which a task of Proxmox works, or has failed. */
+    public static void requireUnlocked(GuestPath guest, byte[] content) throws RefusedException {
+        Optional<String> lock = GuestDefinition.of(content).lock();
+        if (lock.isPresent()) {
+            throw new RefusedException(
+                    "%s is locked (%s)".formatted(ObjectFile.keyOf(guest), lock.get()),
+                    "wait for its task to end; after a failed task, run '%s unlock %d'"
+                            .formatted(guest.type().command(), guest.id()));
+        }
+    }
+
+    /** Refuses a guest that may run: without its configuration, nothing could manage it. */
+    public void requireStopped(GuestPath guest) throws IOException {
+        Optional<Boolean> isRunning =
+                api.isPresent()
+                        ? api.get().isRunning(guest)
+                        : Optional.of(RunningGuests.on(Path.of("/")).contains(guest.id()));
+        if (isRunning.isEmpty()) {
+            throw new RefusedException(
+                    "%s may be running: %s does not answer"
+                            .formatted(ObjectFile.keyOf(guest), guest.node()),
+                    "if the node is off, give --without-api");
+        } else if (isRunning.get()) {
+            throw new RefusedException(
+                    ObjectFile.keyOf(guest) + " is running",
+                    "stop it with '%s shutdown %d'".formatted(guest.type().command(), guest.id()));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.jpmxcfs.fuse.history.undo.reversal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * The way from a file's present content to a wanted one through Proxmox's API.
+ *
+ * <p>A writer sends the requests, writes what they leave to do, and reads the file back. A content
+ * is empty where the file does not exist. Implementations are pure.
+ */
+public interface ApiUpdate {
+    /** The update of a file; empty if the API has no way, so that the file is written directly. */
+    static Optional<ApiUpdate> of(String path, Optional<byte[]> present, Optional<byte[]> wanted) {
+        GuestPath guest = GuestPath.parse(path);
+        if (guest == null) {
+            return ClusterUpdate.of(path, present, wanted);
+        }
+        return GuestUpdate.of(guest, present, wanted)
+                .filter(GuestUpdate::needsApi)
+                .map(ApiUpdate.class::cast);
+    }
+
+    /** At least one, in the order to send them. */
+    List<ProxmoxRequest> requests();
+
+    /** The parameter {@code digest} for the first request, if its route checks one. */
+    Optional<String> digest();
+
+    /** The files that must be written first, because they define what the requests name. */
+    default Set<String> prerequisites() {
+        return Set.of();
+    }
+
+    /** The file as the requests have left it, with the changes that the API does not take. */
+    Optional<byte[]> completed(Optional<byte[]> left);
+
+    /** The names of the settings or objects that are not as wanted in a content. */
+    List<String> missedIn(Optional<byte[]> read);
+
+    /** Sentences about a result that is as wanted, such as that a change is pending. */
+    default List<String> remarksOn(Optional<byte[]> read) {
+        return List.of();
+    }
+
+    /** The requests that discard what a refused request has left behind. */
+    default List<ProxmoxRequest> cleanUp(Optional<byte[]> left) {
+        return List.of();
+    }
+}

@@ -1,0 +1,162 @@
+package org.jpmxcfs.fuse.history.undo.reversal;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.SecretFile;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+
+/**
+ * Takes a change back in a file that is no guest's configuration. What is as before the change
+ * already stays so, which lets an interrupted undo continue.
+ */
+public final class FileReversal {
+    private static final int CONFLICTS_NAMED = 3;
+
+    private FileReversal() {}
+
+    public static Reversal of(Versions file) throws ConflictException {
+        if (Versions.isSame(file.present(), file.after())
+                || Versions.isSame(file.present(), file.before())) {
+            return Reversal.of(file.before());
+        }
+        Optional<SecretFile> secrets = SecretFile.at(file.path());
+        if (secrets.isPresent()) {
+            return byOwner(file, secrets.get());
+        }
+        Optional<ObjectFile> before = ObjectFile.read(file.path(), file.before());
+        Optional<ObjectFile> after = ObjectFile.read(file.path(), file.after());
+        Optional<ObjectFile> present = ObjectFile.read(file.path(), file.present());
+        if (before.isEmpty() || after.isEmpty() || present.isEmpty()) {
+            return byLines(file);
+        }
+        List<ObjectChange> changes = before.get().changesTo(after.get());
+        boolean hasChangedOtherLines = !before.get().otherLines().equals(after.get().otherLines());
+        if (changes.isEmpty() && hasChangedOtherLines) {
+            return byLines(file);
+        }
+        ObjectFile result = present.get();
+        for (ObjectChange change : changes) {
+            result = reverted(change, before.get(), after.get(), result);
+        }
+        if (file.before().isEmpty()
+                && result.objects().isEmpty()
+                && result.otherLines().isEmpty()) {
+            return Reversal.of(Optional.empty());
+        }
+        String note =
+                Printable.path(file.path())
+                        + ": comments and lines that Proxmox cannot read stay as they are now";
+        return new Reversal(result.content(), hasChangedOtherLines ? List.of(note) : List.of());
+    }
+
+    /** The present file without one change of an object. */
+    static ObjectFile reverted(
+            ObjectChange change, ObjectFile before, ObjectFile after, ObjectFile present)
+            throws ConflictException {
+        ObjectKey key = change.key();
+        Optional<ConfigObject> now = present.find(key);
+        if (now.equals(before.find(key))) {
+            return present;
+        }
+        try {
+            return switch (change.effect()) {
+                case ADDED -> {
+                    if (!now.equals(after.find(key))) {
+                        throw new ConflictException(key, "was changed since it was created");
+                    }
+                    yield present.without(key);
+                }
+                case REMOVED -> {
+                    if (now.isPresent()) {
+                        throw new ConflictException(key, "exists again");
+                    }
+                    yield present.spelledLike(before).with(before.find(key).orElseThrow());
+                }
+                case CHANGED -> withoutSettings(change, present.spelledLike(before));
+            };
+        } catch (IllegalArgumentException cannotHold) {
+            throw new ConflictException(key, "does not fit into the present file");
+        }
+    }
+
+    private static ObjectFile withoutSettings(ObjectChange change, ObjectFile present)
+            throws ConflictException {
+        ObjectKey key = change.key();
+        Optional<ConfigObject> now = present.find(key);
+        if (now.isEmpty() && !key.isImplicit()) {
+            throw new ConflictException(key, "no longer exists");
+        }
+        ObjectFile result = present;
+        for (SettingChange setting : change.settings()) {
+            Optional<String> value = now.flatMap(object -> object.setting(setting.name()));
+            result = result.with(key, setting.name(), SettingReversal.of(key, setting, value));
+        }
+        return result;
+    }
+
+    private static Reversal byOwner(Versions file, SecretFile form) throws ConflictException {
+        Optional<Map<String, String>> before = form.entries(file.before());
+        Optional<Map<String, String>> after = form.entries(file.after());
+        Optional<Map<String, String>> present = form.entries(file.present());
+        if (before.isEmpty() || after.isEmpty() || present.isEmpty()) {
+            return byLines(file);
+        }
+        KeyedMerge merge = KeyedMerge.of(before.get(), after.get(), present.get());
+        if (!merge.conflicts().isEmpty()) {
+            throw new ConflictException(
+                    "the secret of %s in %s was changed again"
+                            .formatted(Printable.name(merge.conflicts().get(0)), file.path()));
+        }
+        return Reversal.of(
+                merge.items().equals(present.get())
+                        ? file.present()
+                        : Optional.of(form.contentOf(merge.items())));
+    }
+
+    static Reversal byLines(Versions file) throws ConflictException {
+        String path = Printable.path(file.path());
+        if (Versions.isSame(file.present(), file.after())
+                || Versions.isSame(file.present(), file.before())) {
+            return Reversal.of(file.before());
+        } else if (file.after().isEmpty()) {
+            throw new ConflictException(path + " exists again");
+        } else if (file.present().isEmpty()) {
+            throw new ConflictException(path + " no longer exists");
+        } else if (file.before().isEmpty()) {
+            throw new ConflictException(path + " was changed since it was created");
+        } else if (!Names.isText(file.present().get()) || !Names.isText(file.before().get())) {
+            throw new ConflictException(path + " is no text, and was changed again");
+        }
+        LineMerge merge =
+                LineMerge.of(lines(file.after()), lines(file.present()), lines(file.before()));
+        if (!merge.conflicts().isEmpty()) {
+            String named = TreePaths.isSecret(file.path()) ? "" : " (" + shown(merge) + ")";
+            throw new ConflictException(path + " was changed again in the same lines" + named);
+        }
+        return Reversal.of(Optional.of(Names.toBytes(String.join("", merge.lines()))));
+    }
+
+    private static String shown(LineMerge merge) {
+        return merge.conflicts().stream()
+                .limit(CONFLICTS_NAMED)
+                .map(line -> Printable.line(Names.toText(SecretSettings.masked(line).strip())))
+                .collect(joining(" | "));
+    }
+
+    // Any byte may be in a text, and the last line may have no end.
+    private static List<String> lines(Optional<byte[]> content) {
+        String text = Names.ofBytes(content.orElseThrow());
+        return text.isEmpty() ? List.of() : List.of(text.split("(?<=\n)"));
+    }
+}

@@ -1,0 +1,366 @@
+package org.jpmxcfs.fuse.history.undo.reversal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.Device;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.Field;
+import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.materializer.views.GuestType;
+
+/**
+ * Takes back what a change did to the disks of a guest, without misplacing any data.
+ *
+ * <p>The <em>source</em> of a disk is its volume, or the path of a passed-through device or bind
+ * mount. A slot never gets one source in place of another, a volume returns only if it is still the
+ * same one, and a detached volume stays listed as unused. A disk that cannot go back stays as it
+ * is, and is reported as an obstacle.
+ */
+final class GuestDisks {
+    /** The options that describe the content of a volume: its size, and enrolled certificates. */
+    private static final Set<String> MEASURED = Set.of("size", "ms-cert");
+
+    private final GuestPath guest;
+    private final ObjectKey key;
+    private final GuestSettings before;
+    private final GuestSettings after;
+    private final GuestSettings present;
+    private final VolumeFacts volumes;
+    private final List<String> notes = new ArrayList<>();
+    private final List<RefusedException> obstacles = new ArrayList<>();
+
+    GuestDisks(
+            GuestPath guest,
+            GuestSettings before,
+            GuestSettings after,
+            GuestSettings present,
+            VolumeFacts volumes) {
+        this.guest = guest;
+        this.key = present.key();
+        this.before = before;
+        this.after = after;
+        this.present = present;
+        this.volumes = volumes;
+    }
+
+    List<String> notes() {
+        return List.copyOf(notes);
+    }
+
+    List<RefusedException> obstacles() {
+        return List.copyOf(obstacles);
+    }
+
+    /** The volume or host path with the data of a setting; empty for CDs and other settings. */
+    private static Optional<String> sourceOf(String setting, Optional<String> value) {
+        return Disk.of(setting, value)
+                .map(Disk::volume)
+                .or(
+                        () ->
+                                value.filter(text -> !Disk.isCd(text))
+                                        .flatMap(text -> Disk.hostPath(setting, text)));
+    }
+
+    /** Whether a slot has one source before a change, and another one after it. */
+    static boolean isExchange(SettingChange change) {
+        Optional<String> old = sourceOf(change.name(), change.before());
+        Optional<String> next = sourceOf(change.name(), change.after());
+        return old.isPresent() && next.isPresent() && !old.equals(next);
+    }
+
+    /** The value of a disk's slot without a change. */
+    Optional<String> reverted(SettingChange change) throws ConflictException {
+        String slot = change.name();
+        Optional<String> now = present.get(slot);
+        Optional<String> old = sourceOf(slot, change.before());
+        Optional<String> next = sourceOf(slot, change.after());
+        Optional<String> current = sourceOf(slot, now);
+        if (old.isPresent() && old.equals(next)) {
+            return withOldOptions(change, old.get());
+        }
+        boolean isOnlyPending = old.equals(sourceOf(slot, present.active(slot)));
+        if (isExchange(change) && next.equals(current) && !isOnlyPending) {
+            obstacles.add(exchange(slot, old.orElseThrow(), next.orElseThrow()));
+            return now;
+        }
+        if (current.isPresent()
+                && change.before().filter(it -> Disk.isRequest(slot, it)).isPresent()) {
+            return now; // the request has been fulfilled, and would allocate another volume
+        }
+        Optional<String> value = SettingReversal.of(key, change, now);
+        Optional<Disk> returning = Disk.of(slot, value);
+        boolean isPossible =
+                value.equals(now)
+                        || (canLeave(slot, current)
+                                && (returning.isEmpty() || canReturn(returning.get())));
+        return isPossible ? value : now;
+    }
+
+    /** The options are those of the same data, also after a later move to another volume. */
+    private Optional<String> withOldOptions(SettingChange change, String source)
+            throws ConflictException {
+        String slot = change.name();
+        Optional<String> now = present.get(slot);
+        Optional<String> current = sourceOf(slot, now);
+        if (!current.equals(Optional.of(source))
+                && !current.equals(Optional.of(volumes.copies().getOrDefault(source, source)))) {
+            throw ConflictException.ofSetting(key, slot);
+        }
+        String old = change.before().orElseThrow();
+        for (String option : MEASURED.stream().sorted().toList()) {
+            if (!hasSame(option, old, change.after().orElseThrow())
+                    && !hasSame(option, old, now.get())) {
+                notes.add(
+                        "%s: %s keeps its %s, which describes the volume%s"
+                                .formatted(
+                                        key,
+                                        slot,
+                                        option,
+                                        option.equals("size") ? "; a disk cannot shrink" : ""));
+            }
+        }
+        Optional<String> from = Optional.of(onVolumeOf(slot, old, now.get()));
+        Optional<String> to = change.after().map(value -> onVolumeOf(slot, value, now.get()));
+        return from.equals(to)
+                ? now
+                : SettingReversal.of(key, new SettingChange(slot, change.form(), from, to), now);
+    }
+
+    private static boolean hasSame(String option, String value, String other) {
+        return PropertyString.options(value)
+                .getOrDefault(option, "")
+                .equals(PropertyString.options(other).getOrDefault(option, ""));
+    }
+
+    /** A value with the source and the measured options of another one. */
+    private static String onVolumeOf(String slot, String value, String other) {
+        Device device = Device.of(slot).orElseThrow();
+        if (device.source(value).equals(device.source(other))
+                && MEASURED.stream().allMatch(option -> hasSame(option, value, other))) {
+            return value;
+        }
+        Stream<Field> chosen =
+                PropertyString.fields(value).stream()
+                        .filter(it -> !MEASURED.contains(it.name()))
+                        .filter(it -> !device.isDefaultKey(it.name()));
+        Stream<Field> measured =
+                PropertyString.fields(other).stream().filter(it -> MEASURED.contains(it.name()));
+        return device.source(other).orElseThrow()
+                + Stream.concat(chosen, measured)
+                        .map(option -> "," + option.name() + "=" + option.value())
+                        .sorted()
+                        .collect(Collectors.joining());
+    }
+
+    private RefusedException exchange(String slot, String old, String next) {
+        String attach = "'%s set %d --%s %s'".formatted(command(), guest.id(), slot, old);
+        return new RefusedException(
+                "%s of %s is on %s now, and %s lacks what was written since"
+                        .formatted(slot, key, next, old),
+                old.startsWith("/")
+                        ? attach + " attaches it all the same"
+                        : "'%s %d %s %s' moves the data back"
+                                .formatted(moveCommand(), guest.id(), slot, Disk.storageOf(old)));
+    }
+
+    private boolean canLeave(String slot, Optional<String> source) {
+        if (source.filter(volumes.createdLater()::contains).isPresent()) {
+            obstacles.add(
+                    new RefusedException(
+                            "%s of %s has another volume of the name %s now"
+                                    .formatted(slot, key, source.orElseThrow()),
+                            "'%s set %d --delete %s' detaches it"
+                                    .formatted(command(), guest.id(), slot)));
+            return false;
+        }
+        Optional<GuestPath> former = source.map(volumes.formerGuests()::get);
+        former.ifPresent(
+                other ->
+                        obstacles.add(
+                                new RefusedException(
+                                        "%s of %s seems to have come from guest %d"
+                                                .formatted(slot, key, other.id()),
+                                        "'%s %d %s --target-vmid %d' gives it back"
+                                                .formatted(
+                                                        moveCommand(),
+                                                        guest.id(),
+                                                        slot,
+                                                        other.id()))));
+        return former.isEmpty();
+    }
+
+    private boolean canReturn(Disk disk) throws ConflictException {
+        String volume = disk.volume();
+        Optional<Disk> kept = after.find(volume);
+        if (kept.isPresent() && !present.names(disk)) {
+            throw ConflictException.ofSetting(key, kept.get().setting());
+        }
+        Optional<RefusedException> obstacle = ofOtherData(disk, kept.isPresent());
+        if (obstacle.isEmpty() && !present.names(disk)) {
+            obstacle = ofUnlisted(disk);
+        }
+        obstacle.ifPresent(obstacles::add);
+        if (obstacle.isEmpty() && !present.names(disk)) {
+            notes.add("%s: check that %s still exists".formatted(key, volume));
+        }
+        return obstacle.isEmpty();
+    }
+
+    /** Why a volume may not have the data that the guest left on it. */
+    private Optional<RefusedException> ofOtherData(Disk disk, boolean wasKept) {
+        String volume = disk.volume();
+        if (volumes.copies().containsKey(volume)) {
+            return obstacle(
+                    disk,
+                    "was moved to %s later, and lacks what was written since"
+                            .formatted(volumes.copies().get(volume)),
+                    attachByHand(disk));
+        }
+        boolean isListedAgain = !wasKept && volumes.mayHaveFreed() && present.names(disk);
+        return isListedAgain || volumes.createdLater().contains(volume)
+                ? obstacle(disk, "may be another volume of that name now", attachByHand(disk))
+                : Optional.empty();
+    }
+
+    /** Why a volume that the guest does not list may be out of its reach. */
+    private Optional<RefusedException> ofUnlisted(Disk disk) {
+        Optional<GuestPath> holder = volumes.holderOf(disk);
+        if (holder.isPresent()) {
+            return obstacle(
+                    disk, "belongs to guest %d now".formatted(holder.get().id()), takeBack());
+        } else if (volumes.isMissing().test(disk.volume())) {
+            return obstacle(disk, "is not on its storage", takeBack() + ", or else a backup");
+        } else if (volumes.mayHaveFreed() && !volumes.canAskStorages()) {
+            return obstacle(
+                    disk,
+                    "may have been destroyed or given to another guest",
+                    "if '%s' lists it, %s"
+                            .formatted("pvesm list " + disk.storage(), attachByHand(disk)));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<RefusedException> obstacle(Disk disk, String why, String remedy) {
+        return Optional.of(
+                new RefusedException(
+                        "%s of %s does not come back: %s %s"
+                                .formatted(disk.setting(), key, disk.volume(), why),
+                        remedy));
+    }
+
+    private String attachByHand(Disk disk) {
+        return "'%s set %d --%s %s' adds it"
+                .formatted(command(), guest.id(), disk.setting(), disk.volume());
+    }
+
+    private String takeBack() {
+        return "'%s GUEST DISK --target-vmid %d' brings it from another guest"
+                .formatted(moveCommand(), guest.id());
+    }
+
+    private String command() {
+        return guest.type().command();
+    }
+
+    private String moveCommand() {
+        return guest.type() == GuestType.QEMU ? "qm disk move" : "pct move-volume";
+    }
+
+    /** Names each volume once: an attached one is not unused, and a detached one becomes so. */
+    GuestSettings withUnused(GuestSettings planned) throws ConflictException {
+        requireAttachedOnce(planned);
+        GuestSettings result = planned;
+        for (Disk disk : Disk.in(planned.all())) {
+            if (!disk.isAttached() && slotsOf(planned.all(), disk.volume()).findAny().isPresent()) {
+                result = result.with(disk.setting(), Optional.empty());
+            }
+        }
+        for (Disk disk : Disk.in(present.all())) {
+            boolean isBorrowed =
+                    !before.names(disk) && volumes.otherGuests().containsKey(disk.volume());
+            if (!result.names(disk) && !isBorrowed) {
+                result = result.withUnused(disk, before);
+            } else if (!disk.isAttached() && isNewUnused(disk)) {
+                notes.add(
+                        "%s: %s stays unused; '%s set %d --delete %s' destroys it"
+                                .formatted(
+                                        key, disk.volume(), command(), guest.id(), disk.setting()));
+            }
+        }
+        for (Disk disk : Disk.in(before.all())) {
+            if (!disk.isAttached()
+                    && !after.names(disk)
+                    && !before.get(disk.setting()).equals(present.get(disk.setting()))
+                    && canReturn(disk)
+                    && !result.names(disk)) {
+                result = result.withUnused(disk, before);
+            }
+        }
+        noteSwap(result);
+        return result;
+    }
+
+    /** A disk that was moved, and then put on another bus, looks like two unrelated ones. */
+    private void noteSwap(GuestSettings planned) {
+        List<String> detached = attachedOnlyIn(present, planned);
+        List<String> attached = attachedOnlyIn(planned, present);
+        if (!detached.isEmpty() && !attached.isEmpty()) {
+            notes.add(
+                    "%s: %s takes the place of %s, and lacks what was written there"
+                            .formatted(
+                                    key, String.join(", ", attached), String.join(", ", detached)));
+        }
+    }
+
+    private static List<String> attachedOnlyIn(GuestSettings settings, GuestSettings other) {
+        return Disk.in(settings.active()).stream()
+                .filter(disk -> disk.isAttached() && count(other, disk.volume()) == 0)
+                .map(Disk::volume)
+                .toList();
+    }
+
+    private boolean isNewUnused(Disk disk) {
+        return !before.names(disk)
+                && after.find(disk.volume()).filter(then -> !then.isAttached()).isPresent();
+    }
+
+    /** A slot whose removal is pending still has its disk. */
+    private void requireAttachedOnce(GuestSettings planned) throws ConflictException {
+        for (String slot : planned.all().keySet()) {
+            Optional<String> source = sourceOf(slot, planned.get(slot));
+            if (source.isPresent()
+                    && count(planned, source.get())
+                            > Math.max(
+                                    1,
+                                    Math.max(
+                                            count(present, source.get()),
+                                            count(before, source.get())))) {
+                throw new ConflictException(key, "has attached " + source.get() + " elsewhere");
+            }
+        }
+    }
+
+    private static long count(GuestSettings settings, String source) {
+        return Stream.concat(slotsOf(settings.all(), source), slotsOf(settings.active(), source))
+                .distinct()
+                .count();
+    }
+
+    private static Stream<String> slotsOf(Map<String, String> settings, String source) {
+        return settings.keySet().stream()
+                .filter(slot -> !Disk.isUnused(slot))
+                .filter(
+                        slot ->
+                                sourceOf(slot, Optional.of(settings.get(slot)))
+                                        .equals(Optional.of(source)));
+    }
+}

@@ -1,0 +1,327 @@
+package org.jpmxcfs.fuse.history.undo.reversal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.Device;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * Takes a change back in the configuration of a guest.
+ *
+ * <p>The file only describes data that lie on a storage. So snapshots stay as they were taken,
+ * Proxmox's own state, such as a lock, stays, and {@link GuestDisks} decides about disks.
+ */
+public final class GuestReversal {
+    private static final String TEMPLATE = "template";
+
+    private static final String GENERATION = "vmgenid";
+
+    private final GuestPath guest;
+    private final ObjectKey key;
+    private final VolumeFacts volumes;
+    private final boolean isUndo;
+    private final List<String> notes = new ArrayList<>();
+
+    private GuestReversal(Versions file, VolumeFacts volumes, boolean isUndo) {
+        this.guest = GuestPath.parse(file.path());
+        this.key = ObjectFile.keyOf(guest);
+        this.volumes = volumes;
+        this.isUndo = isUndo;
+    }
+
+    /**
+     * The present configuration without a change. All versions must be of the same guest.
+     *
+     * @throws RefusedException if the change has moved, exchanged or freed data
+     */
+    public static Reversal of(Versions file, VolumeFacts volumes)
+            throws ConflictException, RefusedException {
+        return new GuestReversal(file, volumes, true).reversal(file);
+    }
+
+    /**
+     * The present configuration with the settings of the version {@code before}. A disk that cannot
+     * go back stays as it is, with a note.
+     *
+     * @param isMissing whether the storage is known to lack a volume
+     */
+    public static Reversal restored(Versions file, Predicate<String> isMissing)
+            throws ConflictException, RefusedException {
+        return new GuestReversal(file, VolumeFacts.of(isMissing), false).reversal(file);
+    }
+
+    /** Whether a setting of a change is set back, and keeps its value only until a restart. */
+    public static boolean isUndoPending(Versions file) {
+        GuestPath guest = GuestPath.parse(file.path());
+        Optional<GuestSettings> before = GuestSettings.read(guest, file.before());
+        Optional<GuestSettings> after = GuestSettings.read(guest, file.after());
+        Optional<GuestSettings> present = GuestSettings.read(guest, file.present());
+        if (before.isEmpty() || after.isEmpty() || present.isEmpty()) {
+            return false;
+        }
+        return before.get().withoutAppliedIn(after.get()).changesTo(after.get()).stream()
+                .anyMatch(change -> isUndoPending(change, present.get()));
+    }
+
+    private static boolean isUndoPending(SettingChange change, GuestSettings present) {
+        return present.get(change.name()).equals(change.before())
+                && present.active(change.name()).equals(change.after());
+    }
+
+    private Reversal reversal(Versions file) throws ConflictException, RefusedException {
+        Optional<byte[]> content = content(file);
+        return new Reversal(content, List.copyOf(notes));
+    }
+
+    private Optional<byte[]> content(Versions file) throws ConflictException, RefusedException {
+        Optional<GuestSettings> before = GuestSettings.read(guest, file.before());
+        Optional<GuestSettings> after = GuestSettings.read(guest, file.after());
+        Optional<GuestSettings> present = GuestSettings.read(guest, file.present());
+        if (before.isPresent() && file.after().isEmpty()) {
+            return revived(before.get(), present, file.present());
+        } else if (file.before().isEmpty() && after.isPresent() && present.isPresent()) {
+            return removed(after.get(), present.get());
+        } else if (before.isEmpty() || after.isEmpty() || present.isEmpty()) {
+            // One version is damaged or missing, and so has no settings to go by.
+            Optional<byte[]> merged = FileReversal.byLines(file).content();
+            return GuestSettings.read(guest, merged)
+                    .map(settings -> unlocked(settings).content())
+                    .orElse(merged);
+        }
+        // Applying a pending change alters only the active value.
+        GuestSettings earlier = isUndo ? before.get().withoutAppliedIn(after.get()) : before.get();
+        ObjectFile result = edited(earlier, after.get(), present.get());
+        ObjectFile old = before.get().file();
+        if (!old.otherLines().equals(after.get().file().otherLines())) {
+            return withOtherLines(file, result);
+        }
+        boolean isAsBefore =
+                result.objects().equals(old.objects())
+                        && result.otherLines().equals(old.otherLines());
+        boolean isChanged = !result.objects().equals(present.get().file().objects());
+        return isAsBefore && isChanged ? file.before() : result.content();
+    }
+
+    /** Lines that are no settings come back if a merge by lines gives the planned settings. */
+    private Optional<byte[]> withOtherLines(Versions file, ObjectFile planned)
+            throws ConflictException {
+        Optional<byte[]> merged = FileReversal.byLines(file).content();
+        Optional<ObjectFile> read = GuestSettings.read(guest, merged).map(this::unlocked);
+        if (read.isPresent() && read.get().objects().equals(planned.objects())) {
+            return read.get().content();
+        }
+        notes.add(key + ": lines that Proxmox cannot read stay as they are now");
+        return planned.content();
+    }
+
+    private Optional<byte[]> revived(
+            GuestSettings before, Optional<GuestSettings> present, Optional<byte[]> content)
+            throws ConflictException, RefusedException {
+        if (content.isPresent()) {
+            if (present.isEmpty() || !before.changesTo(present.get()).isEmpty()) {
+                throw new ConflictException(key, "exists again");
+            }
+            return content;
+        }
+        for (Disk disk : Disk.in(before.all())) {
+            requireOwn(disk);
+        }
+        List<String> gone =
+                Disk.in(before.all()).stream()
+                        .map(Disk::volume)
+                        .filter(volumes.isMissing())
+                        .toList();
+        if (!gone.isEmpty()) {
+            notes.add(
+                    "%s: the data of %s were destroyed, with their snapshots; restore them from a backup"
+                            .formatted(key, String.join(", ", gone)));
+        } else if (!Disk.in(before.all()).isEmpty()) {
+            notes.add(key + ": only the configuration comes back; check that its disks exist");
+        }
+        return unlocked(before).content();
+    }
+
+    /** A guest must not come back onto the data of another one. */
+    private void requireOwn(Disk disk) throws RefusedException {
+        String volume = disk.volume();
+        Optional<GuestPath> holder = volumes.holderOf(disk);
+        if (holder.isPresent()) {
+            throw new RefusedException(
+                    "%s of %s belongs to guest %d now".formatted(volume, key, holder.get().id()),
+                    "remove it from that guest first");
+        } else if (volumes.createdLater().contains(volume) && !volumes.isMissing().test(volume)) {
+            throw new RefusedException(
+                    "%s has the data of a later guest with the id of %s".formatted(volume, key),
+                    "restore the earlier guest from a backup");
+        }
+    }
+
+    private ObjectFile unlocked(GuestSettings settings) {
+        return settings.file().with(key, GuestSettings.LOCK, Optional.empty());
+    }
+
+    private Optional<byte[]> removed(GuestSettings created, GuestSettings present)
+            throws ConflictException {
+        boolean isChanged =
+                created.changesTo(present).stream()
+                        .anyMatch(change -> !Disk.isUnused(change.name()));
+        if (isChanged || !snapshots(created).equals(snapshots(present))) {
+            throw new ConflictException(key, "was changed since it was created");
+        }
+        List<String> own =
+                Disk.in(present.all()).stream()
+                        .map(Disk::volume)
+                        .filter(volume -> !volumes.otherGuests().containsKey(volume))
+                        .toList();
+        if (!own.isEmpty()) {
+            notes.add(
+                    "%s: only the configuration is removed; %s can be deleted with 'pvesm free'"
+                            .formatted(key, String.join(", ", own)));
+        }
+        return Optional.empty();
+    }
+
+    private static List<ObjectKey> snapshots(GuestSettings settings) {
+        return settings.file().objects().keySet().stream().filter(ObjectKey::isSnapshot).toList();
+    }
+
+    private ObjectFile edited(GuestSettings before, GuestSettings after, GuestSettings present)
+            throws ConflictException, RefusedException {
+        if (isTemplate(after) && !isTemplate(before)) {
+            throw new RefusedException(
+                    key + " has become a template, and its disks with it",
+                    "'%s clone %d NEWID --full' makes a guest of it"
+                            .formatted(guest.type().command(), guest.id()));
+        }
+        GuestDisks disks = new GuestDisks(guest, before, after, present, volumes);
+        GuestSettings result = new GuestSettings(key, present.file().spelledLike(before.file()));
+        for (SettingChange change : before.changesTo(after)) {
+            String name = change.name();
+            if (!Disk.isUnused(name)) {
+                Optional<String> value = reverted(change, present, disks);
+                boolean wasPending =
+                        before.isPending(name) && before.active(name).equals(present.active(name));
+                result = wasPending ? result.withPending(name, value) : result.with(name, value);
+            }
+        }
+        result = withBootableDevices(before, after, present, disks.withUnused(result));
+        notes.addAll(disks.notes());
+        for (RefusedException obstacle : disks.obstacles()) {
+            report(obstacle);
+        }
+        ObjectFile file = result.file();
+        for (ObjectChange change : before.file().changesTo(after.file())) {
+            if (change.key().isSnapshot()) {
+                file = revertedSnapshot(change, before, after, file);
+            }
+        }
+        return file;
+    }
+
+    /** An undo takes a change back as a whole or not at all. */
+    private void report(RefusedException obstacle) throws RefusedException {
+        if (isUndo) {
+            throw obstacle;
+        }
+        notes.add(obstacle.getMessage());
+    }
+
+    private static boolean isTemplate(GuestSettings settings) {
+        return settings.get(TEMPLATE).equals(Optional.of("1"));
+    }
+
+    private Optional<String> reverted(SettingChange change, GuestSettings present, GuestDisks disks)
+            throws ConflictException {
+        String name = change.name();
+        Optional<String> now = present.get(name);
+        if (isUndoPending(change, present)) {
+            notes.add(
+                    "%s: %s is set back already, but that is pending until the guest restarts"
+                            .formatted(key, name));
+        }
+        if (name.equals(GENERATION)
+                && Stream.of(change.before(), change.after()).allMatch(GuestReversal::isUuid)) {
+            notes.add(
+                    "%s: %s stays; its old value would hide from the guest that its data changed"
+                            .formatted(key, name));
+            return now;
+        }
+        return Device.of(name).filter(Device::isDisk).isPresent()
+                ? disks.reverted(change)
+                : SettingReversal.of(key, change, now);
+    }
+
+    private static boolean isUuid(Optional<String> value) {
+        return value.filter(text -> text.contains("-")).isPresent();
+    }
+
+    /** Proxmox accepts no boot order with a device that the guest lacks. */
+    private GuestSettings withBootableDevices(
+            GuestSettings before, GuestSettings after, GuestSettings present, GuestSettings planned)
+            throws ConflictException {
+        Optional<String> boot = planned.get(GuestSettings.BOOT);
+        boolean isSetBack = !boot.equals(present.get(GuestSettings.BOOT));
+        List<String> order = new ArrayList<>(GuestSettings.bootOrder(boot));
+        GuestSettings result = planned;
+        for (String device : List.copyOf(order)) {
+            boolean goes = present.get(device).isPresent();
+            if (planned.get(device).isPresent()
+                    || !(goes || (isSetBack && before.get(device).isPresent()))) {
+                continue;
+            }
+            if (goes && !GuestSettings.bootOrder(after.get(GuestSettings.BOOT)).contains(device)) {
+                throw ConflictException.ofSetting(key, GuestSettings.BOOT);
+            }
+            order.remove(device);
+            notes.add("%s: the boot order is without %s, which is gone".formatted(key, device));
+            result =
+                    result.with(
+                            GuestSettings.BOOT,
+                            order.stream().reduce((a, b) -> a + ";" + b).map("order="::concat));
+        }
+        return result;
+    }
+
+    private ObjectFile revertedSnapshot(
+            ObjectChange change, GuestSettings before, GuestSettings after, ObjectFile present)
+            throws ConflictException, RefusedException {
+        String name = change.key().section().substring(ObjectKey.SNAPSHOT.length());
+        Optional<ConfigObject> now = present.find(change.key());
+        if (change.effect() == ObjectChange.Effect.REMOVED) {
+            notes.add(
+                    "%s: the snapshot %s does not come back; its data are gone"
+                            .formatted(key, name));
+        } else if (change.effect() == ObjectChange.Effect.ADDED && now.isPresent()) {
+            notes.add(
+                    "%s: the snapshot %s stays; '%s delsnapshot %d %2$s' removes it"
+                            .formatted(key, name, guest.type().command(), guest.id()));
+        } else if (now.isPresent() && change.setting("snaptime").isEmpty()) {
+            // The same snapshot was edited. With another time it is another one of that name.
+            List<SettingChange> edits = new ArrayList<>();
+            for (SettingChange setting : change.settings()) {
+                if (GuestDisks.isExchange(setting)) {
+                    report(
+                            new RefusedException(
+                                    "%s of %s is on another volume now"
+                                            .formatted(setting.name(), change.key()),
+                                    "edit the file by hand if the old one has its data"));
+                } else if (!GuestSettings.isState(setting.name())) {
+                    edits.add(setting);
+                }
+            }
+            ObjectChange edit = new ObjectChange(change.key(), change.effect(), edits);
+            return FileReversal.reverted(edit, before.file(), after.file(), present);
+        }
+        return present;
+    }
+}

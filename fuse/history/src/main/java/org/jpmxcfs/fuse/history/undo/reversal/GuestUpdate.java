@@ -1,0 +1,180 @@
+package org.jpmxcfs.fuse.history.undo.reversal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.OptionsFile;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.GuestValues;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * The way from a guest's present settings to the wanted ones, as requests to Proxmox's API and a
+ * rest that only a write of the file can do.
+ */
+public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings wanted)
+        implements ApiUpdate {
+    /** Empty unless both contents exist and can be read as a guest. */
+    public static Optional<GuestUpdate> of(
+            GuestPath guest, Optional<byte[]> present, Optional<byte[]> wanted) {
+        return GuestSettings.read(guest, present)
+                .flatMap(
+                        from ->
+                                GuestSettings.read(guest, wanted)
+                                        .map(to -> new GuestUpdate(guest, from, to)));
+    }
+
+    /** Whether the API has something to do. A damaged file is beyond what it can do. */
+    boolean needsApi() {
+        return !requests().isEmpty()
+                && present.file().otherLines().equals(wanted.file().otherLines());
+    }
+
+    @Override
+    public List<ProxmoxRequest> requests() {
+        return parameters(GuestUpdate::isForPvesh).stream().map(this::request).toList();
+    }
+
+    private ProxmoxRequest request(Map<String, String> parameters) {
+        return new ProxmoxRequest(
+                ProxmoxRequest.Method.SET, ProxmoxApi.route(guest) + "/config", parameters);
+    }
+
+    @Override
+    public Optional<String> digest() {
+        return present.file().content().map(ProxmoxApi::digest);
+    }
+
+    @Override
+    public Optional<byte[]> completed(Optional<byte[]> left) {
+        return GuestSettings.read(guest, left).map(read -> withRest(read).content()).orElse(left);
+    }
+
+    @Override
+    public List<String> missedIn(Optional<byte[]> read) {
+        return GuestSettings.read(guest, read)
+                .map(this::missedIn)
+                .orElseGet(() -> changes().stream().map(SettingChange::name).toList());
+    }
+
+    @Override
+    public List<String> remarksOn(Optional<byte[]> read) {
+        List<String> pending =
+                GuestSettings.read(guest, read).map(this::pendingIn).orElse(List.of());
+        return pending.isEmpty()
+                ? List.of()
+                : List.of(
+                        "%s: %s %s pending until the guest restarts"
+                                .formatted(
+                                        present.key(),
+                                        String.join(", ", pending),
+                                        pending.size() == 1 ? "is" : "are"));
+    }
+
+    /** Reverts the pending changes of a refused request, which the next edit would apply. */
+    @Override
+    public List<ProxmoxRequest> cleanUp(Optional<byte[]> left) {
+        List<String> leftovers =
+                GuestSettings.read(guest, left).map(this::pendingIn).orElse(List.of()).stream()
+                        .filter(setting -> !present.isPending(setting))
+                        .toList();
+        return leftovers.isEmpty()
+                ? List.of()
+                : List.of(request(Map.of("revert", String.join(",", leftovers))));
+    }
+
+    public List<SettingChange> changes() {
+        return present.changesTo(wanted);
+    }
+
+    /**
+     * Whether a volume goes from one slot to another. A running guest could have it in both: its
+     * removal may stay pending while its attachment does not.
+     */
+    public boolean changesSlot() {
+        List<Disk> active = Disk.in(present.active()).stream().filter(Disk::isAttached).toList();
+        return changes().stream()
+                .flatMap(change -> Disk.of(change.name(), change.after()).stream())
+                .filter(disk -> disk.isAttached() && present.active(disk.setting()).isEmpty())
+                .anyMatch(
+                        disk -> active.stream().anyMatch(it -> it.volume().equals(disk.volume())));
+    }
+
+    /**
+     * Whether a change may be sent to the API. It takes no raw settings of LXC, others could read a
+     * secret among the arguments of its tool, and removing an unused disk there destroys the disk.
+     */
+    public static boolean isForApi(SettingChange change) {
+        String name = change.name();
+        return !Disk.isUnused(name)
+                && !name.startsWith(OptionsFile.RAW_PREFIX)
+                && !name.equals("meta")
+                && Stream.concat(change.before().stream(), change.after().stream())
+                        .noneMatch(value -> SecretSettings.isSecret(name, value));
+    }
+
+    /** A description needs no hotplug, so it is written directly if {@code pvesh} may garble it. */
+    private static boolean isForPvesh(SettingChange change) {
+        boolean mayBeGarbled =
+                change.name().equals(ConfigObject.DESCRIPTION)
+                        && !ProxmoxApi.isAscii(change.after().orElse(""));
+        return isForApi(change) && !mayBeGarbled;
+    }
+
+    /** The parameters of the requests for some of the changes, in the order to send them. */
+    public List<Map<String, String>> parameters(Predicate<SettingChange> isSent) {
+        return new GuestRequests(present, wanted)
+                .of(changes().stream().filter(GuestUpdate::isForApi).filter(isSent).toList());
+    }
+
+    /** The file as the API has left it, with the changes that were not for the API. */
+    public ObjectFile withRest(GuestSettings updated) {
+        GuestSettings result = updated;
+        for (SettingChange change : changes()) {
+            if (!isForPvesh(change) && !Disk.isUnused(change.name())) {
+                result = result.with(change.name(), change.after());
+            }
+        }
+        for (Disk disk : Disk.in(wanted.all())) {
+            if (!disk.isAttached() && !result.names(disk)) {
+                result = result.withUnused(disk, wanted);
+            }
+        }
+        ObjectFile file = result.file();
+        for (ObjectChange change : present.file().changesTo(wanted.file())) {
+            Optional<ConfigObject> snapshot = wanted.file().find(change.key());
+            if (change.key().isSnapshot() && snapshot.isPresent()) {
+                file = file.with(snapshot.get());
+            }
+        }
+        return file;
+    }
+
+    /** The settings that are not as wanted in a version that was read back, changed or not. */
+    public List<String> missedIn(GuestSettings read) {
+        return wanted.changesTo(read).stream()
+                .map(SettingChange::name)
+                .filter(name -> !Disk.isUnused(name)) // Proxmox chooses their numbers
+                .filter(name -> !GuestValues.isSame(name, read.get(name), wanted.get(name)))
+                .toList();
+    }
+
+    /** The changed settings that wait for a restart in a version that was read back. */
+    public List<String> pendingIn(GuestSettings read) {
+        Stream<String> sideEffects =
+                Stream.of(GuestSettings.BOOT).filter(name -> !present.isPending(name));
+        return Stream.concat(changes().stream().map(SettingChange::name), sideEffects)
+                .distinct()
+                .filter(read::isPending)
+                .toList();
+    }
+}

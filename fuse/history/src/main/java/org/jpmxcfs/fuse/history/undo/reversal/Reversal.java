@@ -1,0 +1,16 @@
+package org.jpmxcfs.fuse.history.undo.reversal;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The present file without a change.
+ *
+ * @param content empty if the file does not exist then
+ * @param notes sentences about what does not come back
+ */
+public record Reversal(Optional<byte[]> content, List<String> notes) {
+    static Reversal of(Optional<byte[]> content) {
+        return new Reversal(content, List.of());
+    }
+}

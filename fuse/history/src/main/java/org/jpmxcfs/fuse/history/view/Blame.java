@@ -1,0 +1,149 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+
+/**
+ * A value of a setting, and the change that set it. A setting of {@linkplain ValueForm#LINES
+ * lines}, such as the rules of a firewall, has one for each line.
+ *
+ * @param value with its secret masked
+ * @param setBy empty if the value is older than the history, or came with a version of its file
+ *     that cannot be read
+ */
+public record Blame(ObjectKey key, String setting, String value, Optional<ChangeHead> setBy) {
+    /** A row of the table {@code facts}, and the changes at its ends. */
+    private record Fact(long value, long setBy, long openedBy, long closedBy) {}
+
+    /** Whether it is of a snapshot, or one that Proxmox keeps for itself. */
+    public boolean isInternal() {
+        return key.isSnapshot() || key.section().startsWith("special:");
+    }
+
+    /** The name of the setting, after as much as tells it from the others of a subject. */
+    public String label(Subject subject) {
+        String section = key.section();
+        boolean isObvious = List.of(GuestLife.LOCATION, "rules", "options").contains(section);
+        String name = ((isObvious ? "" : section) + " " + setting).strip();
+        if (key.kind() == ObjectKind.GUEST_FIREWALL && subject instanceof Subject.OfGuest) {
+            return "firewall " + name;
+        }
+        boolean isOnlyOne =
+                key.kind().isGuest()
+                        || key.kind().isFirewall()
+                        || key.kind() == ObjectKind.DATACENTER
+                        || key.kind() == ObjectKind.NODE;
+        return isOnlyOne ? name : key + " " + setting;
+    }
+
+    /** The settings of a guest and its firewall, or of all objects of a file, after an entry. */
+    static List<Blame> of(DerivedDatabase database, Subject subject, long index)
+            throws IOException {
+        String objects = "o.path = ?1";
+        Object which = subject.path();
+        if (subject instanceof Subject.OfGuest of) {
+            objects =
+                    """
+                    o.id IN (?1, (SELECT fw.id FROM objects guest JOIN objects fw USING (name)
+                        WHERE guest.id = ?1 AND fw.kind = 'guest-firewall'))""";
+            which = of.guest().life();
+        }
+        ChangeReader changes = new ChangeReader(database);
+        List<Blame> all = new ArrayList<>();
+        database.visit(
+                """
+                SELECT o.kind, o.name, k.section, k.name, %s, f.set_by, f.object, f.key
+                FROM objects o CROSS JOIN facts f ON f.object = o.id
+                JOIN keys k ON k.id = f.key JOIN texts t ON t.id = f.value
+                WHERE %s AND f.since <= ?2 AND f.until > ?2 AND k.name != ?3 AND o.kind != 'file'
+                ORDER BY o.kind NOT IN ('vm', 'ct'), o.id, k.section, k.name"""
+                        .formatted(Texts.whole("t"), objects),
+                row -> {
+                    ObjectKind kind = ObjectKind.ofLabel(row.text(1)).orElseThrow();
+                    ObjectKey key = new ObjectKey(kind, row.text(2), row.text(3));
+                    String setting = row.text(4);
+                    ValueForm form = ValueForm.of(kind, setting);
+                    if (!form.hasLines()) {
+                        return all.add(
+                                new Blame(key, setting, row.text(5), changes.head(row.number(6))));
+                    }
+                    List<String> lines = form.items(row.text(5));
+                    long[] setBy =
+                            changesOfLines(database, row.number(7), row.number(8), index, lines);
+                    Map<Long, Optional<ChangeHead>> heads = new HashMap<>();
+                    for (int i = 0; i < lines.size(); i++) {
+                        if (!heads.containsKey(setBy[i])) {
+                            heads.put(setBy[i], changes.head(setBy[i]));
+                        }
+                        all.add(new Blame(key, setting, lines.get(i), heads.get(setBy[i])));
+                    }
+                    return true;
+                },
+                which,
+                index,
+                ViewSchema.EXISTS);
+        return all;
+    }
+
+    /**
+     * For each line the last change that added it. Compares two versions at a time, newest first.
+     */
+    private static long[] changesOfLines(
+            DerivedDatabase database, long object, long key, long index, List<String> lines)
+            throws IOException {
+        List<Fact> newestFirst =
+                database.list(
+                        """
+                        SELECT f.value, f.set_by, opened.change, closed.change FROM facts f
+                        LEFT JOIN steps opened ON opened.entry = f.since
+                        LEFT JOIN steps closed ON closed.entry = f.until
+                        WHERE f.object = ? AND f.key = ? AND f.since <= ? ORDER BY f.until DESC""",
+                        row -> new Fact(row.number(1), row.number(2), row.number(3), row.number(4)),
+                        object,
+                        key,
+                        index);
+        Map<String, Deque<Integer>> open =
+                new HashMap<>(); // positions of the lines without a change
+        for (int i = 0; i < lines.size(); i++) {
+            open.computeIfAbsent(lines.get(i), line -> new ArrayDeque<>(1)).push(i);
+        }
+        long[] setBy = new long[lines.size()];
+        Fact later = newestFirst.get(0);
+        for (Fact fact : newestFirst.subList(1, newestFirst.size())) {
+            if (open.isEmpty()
+                    || (later.openedBy() != fact.closedBy() && later.setBy() != fact.setBy())) {
+                break; // nothing is left, or the setting was gone in between
+            }
+            if (fact.openedBy() == fact.closedBy() && fact.openedBy() != 0) {
+                continue; // a half-written file
+            }
+            for (String line :
+                    Texts.change(database, "", ValueForm.LINES, fact.value(), later.value(), true)
+                            .added()) {
+                Deque<Integer> positions = open.get(line);
+                if (positions != null) {
+                    setBy[positions.pop()] = later.setBy();
+                    if (positions.isEmpty()) {
+                        open.remove(line);
+                    }
+                }
+            }
+            later = fact;
+        }
+        long oldest = later.setBy();
+        open.values().forEach(positions -> positions.forEach(i -> setBy[i] = oldest));
+        return setBy;
+    }
+}

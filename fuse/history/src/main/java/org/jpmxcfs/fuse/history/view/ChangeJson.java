@@ -1,0 +1,85 @@
+package org.jpmxcfs.fuse.history.view;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Names;
+
+/** Formats what the view says as JSON, for commands and programs alike. */
+public final class ChangeJson {
+    private static final AuthorText AUTHORS = new AuthorText();
+
+    private ChangeJson() {}
+
+    public static ObjectNode of(Change change, List<ChangeWords.Line> lines) {
+        ObjectNode json = of(change.head());
+        ArrayNode summary = json.putArray("summary");
+        lines.forEach(
+                line -> summary.addObject().put("object", line.object()).put("what", line.what()));
+        ArrayNode files = json.putArray("files");
+        for (ChangedFile file : change.files()) {
+            ObjectNode one =
+                    files.addObject()
+                            .put("pathBefore", file.pathBefore().map(Names::toText).orElse(null))
+                            .put("pathAfter", file.pathAfter().map(Names::toText).orElse(null))
+                            .put("indexBefore", file.indexBefore())
+                            .put("indexAfter", file.indexAfter());
+            ArrayNode objects = one.putArray("objects");
+            file.objects().forEach(object -> objects.add(of(object)));
+        }
+        return json;
+    }
+
+    public static ObjectNode of(Blame blame) {
+        ObjectNode json =
+                of(blame.key()).put("setting", blame.setting()).put("value", blame.value());
+        json.set("change", blame.setBy().map(ChangeJson::of).orElse(null));
+        return json;
+    }
+
+    public static ObjectNode of(ChangeHead head) {
+        ObjectNode json =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("index", head.number())
+                        .put("firstIndex", head.firstIndex())
+                        .put("timeMillis", head.timeMillis())
+                        .put("node", Integer.toUnsignedLong(head.origin()))
+                        .put("nodeName", head.node());
+        head.name().ifPresent(name -> json.put("changeName", name.toString()));
+        AUTHORS.put(json, head.by());
+        head.takeover().ifPresent(why -> json.put("takeover", why));
+        return json;
+    }
+
+    private static ObjectNode of(ObjectChange change) {
+        ObjectNode json =
+                of(change.key()).put("effect", change.effect().name().toLowerCase(Locale.ROOT));
+        ArrayNode settings = json.putArray("settings");
+        for (SettingChange setting : change.settings()) {
+            settings.addObject()
+                    .put("name", setting.name())
+                    .put("before", setting.before().orElse(null))
+                    .put("after", setting.after().orElse(null));
+        }
+        return json;
+    }
+
+    private static ObjectNode of(ObjectKey key) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("kind", key.kind().label())
+                .put("name", key.name())
+                .put("section", key.section());
+    }
+}

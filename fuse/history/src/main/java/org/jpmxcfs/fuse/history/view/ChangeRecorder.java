@@ -1,0 +1,257 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
+import org.jpmxcfs.fuse.history.view.GuestRecorder.Life;
+import org.jpmxcfs.fuse.history.view.StepReader.Step;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/** Writes steps to the view, each as a new change or as a part of a recent one. */
+final class ChangeRecorder {
+    private final DerivedDatabase database;
+    private final ViewIds ids;
+    private final ObjectRecorder objects;
+    private ChangeGrouping grouping = new ChangeGrouping();
+
+    /** Continues a view, so that a restart divides no change. */
+    ChangeRecorder(DerivedDatabase database) throws IOException {
+        this.database = database;
+        this.ids = new ViewIds(database);
+        this.objects = new ObjectRecorder(database, ids);
+        reload();
+    }
+
+    /** Reads the recent changes from the view, as after a rollback. */
+    void reload() throws IOException {
+        ChangeGrouping earlier = grouping;
+        grouping = new ChangeGrouping();
+        List<OpenChange> newestFirst =
+                database.list(
+                        "SELECT %s, c.request, c.seconds FROM %s ORDER BY c.number DESC LIMIT ?"
+                                .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
+                        this::reopened,
+                        ChangeGrouping.OPEN_MAX);
+        long firstId = newestFirst.stream().mapToLong(change -> change.id).min().orElse(0);
+        for (int i = newestFirst.size() - 1; i >= 0; i--) {
+            OpenChange change = newestFirst.get(i);
+            earlier.find(change.id).ifPresent(same -> change.secrets.putAll(same.secrets));
+            // Changes overlap, so one that began later or earlier may have touched a file last.
+            // The first search is the cheap one, and leaves one change of each file to the second.
+            List<String> newestOn =
+                    database.list(
+                            """
+                            SELECT p.path FROM files f JOIN paths p ON p.id = f.path
+                            WHERE f.change = ?1 AND NOT EXISTS (
+                                SELECT 1 FROM files later
+                                WHERE later.path = f.path AND later.change > ?1 AND later.last > f.last)
+                            AND NOT EXISTS (
+                                SELECT 1 FROM files older
+                                WHERE older.path = f.path AND older.change BETWEEN ?2 AND ?1 AND older.last > f.last)""",
+                            row -> row.text(1),
+                            change.id,
+                            firstId);
+            grouping.add(change, newestOn);
+        }
+    }
+
+    private OpenChange reopened(DerivedDatabase.Row row) throws IOException {
+        ChangeHead head = ChangeReader.head(row);
+        OpenChange change =
+                new OpenChange(head.firstIndex(), head.origin(), head.takeover().isPresent());
+        change.number = head.number();
+        change.by = head.by();
+        change.timeMillis = head.timeMillis();
+        change.request = new RequestId(row.number(ChangeReader.HEAD_COLUMN_COUNT + 1));
+        change.seconds = row.number(ChangeReader.HEAD_COLUMN_COUNT + 2);
+        database.visit(
+                "SELECT p.path, f.now, f.is_opaque FROM files f JOIN paths p ON p.id = f.path WHERE f.change = ?",
+                file -> {
+                    change.leave(file.text(1), PathState.ofCode(file.number(2)));
+                    if (file.flag(3)) {
+                        change.opaquePaths.add(file.text(1));
+                    }
+                    return true;
+                },
+                change.id);
+        return change;
+    }
+
+    /** The changes before an entry whose first and last step a late author names. */
+    List<ChangeHead> namedBy(LateAuthor late, long beforeIndex) throws IOException {
+        return database
+                .list(
+                        "SELECT %s FROM %s WHERE c.number BETWEEN ? AND ?"
+                                .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
+                        ChangeReader::head,
+                        late.firstIndex(),
+                        Math.min(late.lastIndex(), beforeIndex - 1))
+                .stream()
+                .filter(head -> head.undo().isEmpty()) // its note has named it
+                .filter(head -> late.covers(head.firstIndex(), head.origin(), head.by()))
+                .toList();
+    }
+
+    /** Gives those changes that author, and leaves their steps as they are. */
+    void rename(LateAuthor late, long beforeIndex) throws IOException {
+        for (ChangeHead head : namedBy(late, beforeIndex)) {
+            RequestId request = RequestId.of(late);
+            database.run(
+                    "UPDATE change_log SET author = ?, pid = ?, task = ?, request = ? WHERE id = ?",
+                    ids.author(late.by()),
+                    late.by().pid(),
+                    OpenChange.taskOf(late.by()),
+                    request.code(),
+                    head.firstIndex());
+            grouping.find(head.firstIndex())
+                    .ifPresent(open -> open.attributeTo(late.by(), request));
+        }
+    }
+
+    /** Records the state that the journal begins with. */
+    void recordBase(List<StepReader.Part> parts, long index) throws IOException {
+        for (StepReader.Part part : parts) {
+            objects.record(part.read(), new Cause(index, Optional.empty()));
+        }
+    }
+
+    void record(Step step, Optional<LateAuthor> late) throws IOException {
+        Entry written = late.map(named -> madeBy(step.entry(), named.by())).orElse(step.entry());
+        Entry entry = step.undo().apply(written);
+        RequestId request =
+                late.filter(named -> named.by().equals(entry.by()))
+                        .map(RequestId::of)
+                        .orElseGet(() -> RequestId.of(entry.by()));
+        List<StepReader.Part> parts = step.parts();
+        Optional<OpenChange> continued = Optional.empty();
+        if (step.takeover().isEmpty()) {
+            List<FileStep> files = parts.get(0).read();
+            parts = List.of(() -> files); // parsed only once
+            continued =
+                    grouping.continuedBy(
+                            new ChangeGrouping.Next(entry, request, step.seconds(), files));
+        }
+        OpenChange change =
+                continued.orElseGet(
+                        () ->
+                                new OpenChange(
+                                        entry.index(),
+                                        entry.origin(),
+                                        step.takeover().isPresent()));
+        change.number = entry.index();
+        change.timeMillis = entry.timeMillis();
+        boolean setsTime = entry.mutation() instanceof Mutation.SetMtime;
+        change.seconds = setsTime ? Math.max(change.seconds, step.seconds()) : step.seconds();
+        if (saysMore(entry.by(), change.by)) {
+            change.attributeTo(entry.by(), request);
+        }
+        if (change.number != change.id) {
+            database.run("DELETE FROM change_log WHERE id = ?", change.id);
+        }
+        database.run(
+                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                change.id,
+                change.number,
+                entry.timeMillis(),
+                change.origin,
+                ids.author(change.by),
+                change.by.pid(),
+                change.by.apiRequest(),
+                change.request.code(),
+                step.takeover().orElse(null),
+                change.seconds);
+        database.run(
+                "INSERT INTO steps VALUES (?, ?, ?)", entry.index(), change.id, step.name().code());
+        List<String> paths = new ArrayList<>();
+        for (StepReader.Part part : parts) {
+            List<FileStep> files = part.read();
+            record(change, files);
+            files.forEach(file -> paths.add(file.path()));
+        }
+        grouping.add(change, paths);
+    }
+
+    private static Entry madeBy(Entry entry, Author by) {
+        return new Entry(
+                entry.index(),
+                entry.term(),
+                entry.origin(),
+                entry.requestId(),
+                entry.timeMillis(),
+                by,
+                entry.mutation());
+    }
+
+    private void record(OpenChange change, List<FileStep> files) throws IOException {
+        for (FileStep file : files) {
+            if (file.isOpaque() && !file.isUnchanged() && change.opaquePaths.add(file.path())) {
+                unlist(change, file.path());
+            }
+        }
+        Map<String, Life> lives =
+                objects.record(files, new Cause(change.number, Optional.of(change)));
+        for (FileStep file : files) {
+            record(change, file, lives.getOrDefault(file.path(), new Life(0, "", "")));
+            change.leave(file.path(), file.after().state());
+        }
+    }
+
+    /** A change has the author of its last step, but keeps a task, and a user once it has one. */
+    private static boolean saysMore(Author next, Author present) {
+        return next.isKnown()
+                && present.apiRequest().isEmpty()
+                && (present.apiUser().isEmpty() || !next.apiUser().isEmpty());
+    }
+
+    /** Forgets the settings that earlier steps changed in a file: the result is unknown now. */
+    private void unlist(OpenChange change, String path) throws IOException {
+        database.run(
+                """
+                DELETE FROM edits WHERE change = ?
+                AND object IN (SELECT id FROM objects WHERE path = ?)
+                AND NOT EXISTS (
+                    SELECT 1 FROM keys k, objects o WHERE k.id = edits.key AND o.id = edits.object
+                    AND o.kind IN ('vm', 'ct') AND (k.section = ? OR (k.section = '' AND k.name = ?)))""",
+                change.id,
+                path,
+                GuestLife.LOCATION,
+                ViewSchema.EXISTS);
+    }
+
+    private void record(OpenChange change, FileStep file, Life guest) throws IOException {
+        boolean isSecondOfId = guest.id() == 0 && GuestPath.parse(file.path()) != null;
+        database.run(
+                """
+                INSERT INTO files VALUES (?1, ?2, ?3, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
+                ON CONFLICT DO UPDATE SET
+                    last = ?3, now = ?5, source = iif(?6 = 0, source, ?6),
+                    guest = iif(?7 = 0, guest, ?7), guest_name = iif(?7 = 0, guest_name, ?8),
+                    has_other_lines = has_other_lines OR ?9, is_opaque = ?10""",
+                change.id,
+                ids.path(file.path()),
+                change.number,
+                file.before().state().code(),
+                file.after().state().code(),
+                file.source().isPresent() ? ids.path(file.source().get()) : 0,
+                guest.id(),
+                guest.name(),
+                file.hasOtherLines() || (isSecondOfId && !file.isUnchanged()),
+                change.opaquePaths.contains(file.path()));
+    }
+
+    /** Frees the memory that only a backlog needs. */
+    void rest() throws IOException {
+        ids.forget();
+        database.runOnce("PRAGMA shrink_memory");
+    }
+}

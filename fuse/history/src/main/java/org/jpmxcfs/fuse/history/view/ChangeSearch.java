@@ -1,0 +1,396 @@
+package org.jpmxcfs.fuse.history.view;
+
+import static org.jpmxcfs.fuse.history.view.ViewSchema.OPEN;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Belongings;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/** Answers one {@link ChangeQuery}: SQL finds the changes that may match, and Java narrows them. */
+final class ChangeSearch {
+    /** With more paths in a directory it is faster to go through all changes. */
+    private static final int PATHS_MAX = 256;
+
+    /** The same with more changes of a setting or a value. */
+    static final int IDS_MAX = 16 << 10;
+
+    /** Names that one file is followed through. */
+    private static final int NAMES_MAX = 256;
+
+    /** A file had a path during the changes with ids from one to another. */
+    private record Period(String path, long first, long last) {}
+
+    /** A change that renamed a file, with the other path. */
+    private record Move(long change, String path) {}
+
+    private final DerivedDatabase database;
+    private final ChangeReader reader;
+    private final ChangeQuery query;
+    private final Optional<Pattern> setting;
+    private final List<String> conditions = new ArrayList<>();
+    private final List<Object> values = new ArrayList<>();
+    private final List<Period> periods = new ArrayList<>();
+    private Optional<Set<String>> searchedObjects = Optional.empty(); // until it is needed
+    private boolean isByIds; // few changes match, so they are looked up and then sorted
+
+    ChangeSearch(DerivedDatabase database, ChangeQuery query) throws IOException {
+        this.database = database;
+        this.reader = new ChangeReader(database);
+        this.query = query;
+        this.setting =
+                query.setting()
+                        .map(name -> Pattern.compile(Pattern.quote(name).replace("*", "\\E.*\\Q")));
+        selectSubject();
+        selectSettings();
+        selectAuthors();
+        selectTime();
+    }
+
+    /** Leaves out the changes up to a number. */
+    ChangeSearch after(long number) {
+        where(number() + " > ?", number);
+        return this;
+    }
+
+    /** Passes the changes to a consumer, until that returns false. */
+    void forEach(boolean isNewestFirst, Predicate<Change> out) throws IOException {
+        database.visit(
+                "SELECT %s FROM %s WHERE %s ORDER BY %s %s"
+                        .formatted(
+                                ChangeReader.HEAD_COLUMNS,
+                                ChangeReader.HEAD_TABLES,
+                                conditions.isEmpty() ? "1" : String.join(" AND ", conditions),
+                                number(),
+                                isNewestFirst ? "DESC" : "ASC"),
+                row -> {
+                    Change change = read(reader, ChangeReader.head(row));
+                    return !isShown(change) || out.test(change);
+                },
+                values.toArray());
+    }
+
+    /** See {@link HistoryView.Expander}. */
+    Change expand(Change found) throws IOException {
+        return ChangeReader.mayBeAbridged(found) ? read(reader.unabridged(), found.head()) : found;
+    }
+
+    private Change read(ChangeReader from, ChangeHead head) throws IOException {
+        return from.change(
+                head, this::mayBeWanted, file -> narrowed(head, file), query.isBySetting());
+    }
+
+    // --- what SQL selects -----------------------------------------------------------------------
+
+    /** The column of numbers; a plus keeps SQLite from using its index. */
+    private String number() {
+        return isByIds ? "+c.number" : "c.number";
+    }
+
+    private void where(String condition, Object... own) {
+        conditions.add(condition);
+        Collections.addAll(values, own);
+    }
+
+    private void whereIdIn(String select, Object... own) {
+        where("c.id IN (" + select + ")", own);
+        isByIds = true;
+    }
+
+    private void selectSubject() throws IOException {
+        if (query.subject() instanceof Subject.OfGuest of) {
+            whereIdIn("SELECT change FROM files WHERE guest = ? AND guest != 0", of.guest().life());
+            return;
+        }
+        String path = query.subject().path();
+        if (path.isEmpty()) {
+            return;
+        }
+        List<Long> ids =
+                database.list(
+                        "SELECT id FROM paths WHERE path > ?1 || '/' AND path < ?1 || '0' LIMIT ?2",
+                        row -> row.number(1),
+                        path,
+                        PATHS_MAX);
+        followNames(path);
+        if (ids.size() < PATHS_MAX) {
+            for (Period period : periods) {
+                ids.add(database.number("SELECT id FROM paths WHERE path = ?", period.path()));
+            }
+            whereIdIn("SELECT change FROM files WHERE path IN " + list(ids));
+        }
+    }
+
+    /** Finds the names that the file at a path had before, and those that it got afterwards. */
+    private void followNames(String path) throws IOException {
+        periods.add(new Period(path, 0, OPEN));
+        Period newest = periods.get(0);
+        for (Optional<Move> move = departure(newest);
+                move.isPresent() && periods.size() < NAMES_MAX;
+                move = departure(newest)) {
+            newest = new Period(move.get().path(), move.get().change(), OPEN);
+            periods.add(newest);
+        }
+        List<Period> earlier = new ArrayList<>(periods);
+        for (int i = 0; i < earlier.size() && periods.size() < NAMES_MAX; i++) {
+            for (Move move : arrivals(earlier.get(i))) {
+                Period former = new Period(move.path(), 0, move.change());
+                if (periods.stream().noneMatch(known -> covers(known, former))) {
+                    periods.add(former);
+                    earlier.add(former);
+                }
+            }
+        }
+    }
+
+    private static boolean covers(Period one, Period other) {
+        return one.path().equals(other.path())
+                && one.first() <= other.first()
+                && one.last() >= other.last();
+    }
+
+    /** The move by which a file left its path, if nothing has taken its place since. */
+    private Optional<Move> departure(Period period) throws IOException {
+        return database.first(
+                """
+                SELECT t.change, target.path FROM paths p
+                JOIN files t ON t.source = p.id
+                    AND t.change = (SELECT max(change) FROM files WHERE path = p.id)
+                JOIN files f ON f.change = t.change AND f.path = p.id AND f.now = ?
+                JOIN paths target ON target.id = t.path
+                WHERE p.path = ? AND t.change > ?""",
+                row -> new Move(row.number(1), row.text(2)),
+                PathState.MOVED_AWAY.code(),
+                period.path(),
+                period.first());
+    }
+
+    /** The moves that brought a file to a free path, the newest first. */
+    private List<Move> arrivals(Period period) throws IOException {
+        return database.list(
+                """
+                SELECT f.change, s.path FROM paths p JOIN files f ON f.path = p.id
+                JOIN paths s ON s.id = f.source
+                WHERE p.path = ? AND f.change BETWEEN ? AND ? AND f.was = ? ORDER BY f.change DESC""",
+                row -> new Move(row.number(1), row.text(2)),
+                period.path(),
+                period.first(),
+                period.last(),
+                PathState.NOTHING.code());
+    }
+
+    private void selectSettings() throws IOException {
+        if (isByIds) {
+            return; // the few changes of the subject are narrowed faster
+        }
+        if (query.search().isPresent()) {
+            selectEdits(
+                    """
+                    SELECT s.change FROM texts t CROSS JOIN facts f ON f.value = t.id
+                    CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE coalesce(t.text LIKE ?, 1)""",
+                    "SELECT 1 FROM edits e CROSS JOIN texts t ON t.id IN (e.old, e.new) WHERE e.change = c.id AND coalesce(t.text LIKE ?, 1)",
+                    searchPattern());
+        }
+        if (query.setting().isPresent() && !isByIds) {
+            String keys = "(SELECT id FROM keys WHERE name LIKE ? OR name = 'lxc.*')";
+            selectEdits(
+                    "SELECT change FROM edits WHERE key IN " + keys,
+                    "SELECT 1 FROM edits e WHERE e.change = c.id AND +e.key IN " + keys,
+                    query.setting().get().replace('*', '%'));
+        }
+    }
+
+    /** LIKE ignores the case of ASCII letters only. Others are left to Java, as are long values. */
+    private String searchPattern() {
+        return "%" + query.search().orElseThrow().replaceAll("[^ -~]", "_") + "%";
+    }
+
+    /**
+     * Selects changes by their ids if they are few. Otherwise each change is tested in its turn,
+     * which soon finds a page of them.
+     */
+    private void selectEdits(String selectIds, String testChange, String pattern)
+            throws IOException {
+        List<Long> ids =
+                database.list(selectIds + " LIMIT " + IDS_MAX, row -> row.number(1), pattern);
+        if (ids.size() < IDS_MAX) {
+            whereIdIn("SELECT value FROM json_each(?)", ids.toString());
+        } else {
+            where("EXISTS (" + testChange + ")", pattern);
+        }
+    }
+
+    private void selectAuthors() throws IOException {
+        if (query.filter().by().isEmpty()) {
+            return;
+        }
+        Predicate<Author> isWanted = query.filter().selection().by();
+        List<Long> ids = new ArrayList<>();
+        database.visit(
+                "SELECT id, uid, login_uid, program, api_user FROM authors",
+                row -> {
+                    Author by =
+                            new Author(
+                                    (int) row.number(2),
+                                    (int) row.number(3),
+                                    0,
+                                    row.text(4),
+                                    row.text(5),
+                                    "");
+                    if (isWanted.test(by)) {
+                        ids.add(row.number(1));
+                    }
+                    return true;
+                });
+        where("c.author IN " + list(ids));
+    }
+
+    private void selectTime() throws IOException {
+        ChangeFilter filter = query.filter();
+        Optional<Long> sinceMillis =
+                filter.since().flatMap(Moment::asTime).map(Instant::toEpochMilli);
+        if (sinceMillis.isPresent()) {
+            long first =
+                    database.number(
+                            "SELECT coalesce(min(+number), ?) FROM change_log WHERE time_millis >= ?",
+                            OPEN,
+                            sinceMillis.get());
+            where(number() + " >= ? AND +c.time_millis >= ?", first, sinceMillis.get());
+        } else if (filter.since().isPresent()) {
+            where(number() + " > ?", filter.since().get().asIndex().getAsLong());
+        }
+        Optional<Long> untilMillis =
+                filter.until().flatMap(Moment::asTime).map(Instant::toEpochMilli);
+        if (untilMillis.isPresent()) {
+            where("+c.time_millis <= ?", untilMillis.get());
+        } else if (filter.until().isPresent()) {
+            where(number() + " <= ?", filter.until().get().asIndex().getAsLong());
+        }
+    }
+
+    private static String list(List<Long> ids) {
+        return ids.stream().map(String::valueOf).collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    // --- what Java narrows ----------------------------------------------------------------------
+
+    private boolean isShown(Change change) {
+        if (change.files().isEmpty()) {
+            return query.withQuiet()
+                    && change.head().takeover().isPresent()
+                    && !query.isBySetting()
+                    && query.subject().equals(Subject.OfPath.EVERYTHING);
+        }
+        return query.withQuiet() || query.isBySetting() || !query.words(change).isEmpty();
+    }
+
+    /** Whether a file is worth reading its objects. Those of a guest's belongings tell more. */
+    private boolean mayBeWanted(ChangedFile file) throws IOException {
+        GuestPath guest = GuestPath.parse(file.path());
+        if (guest != null
+                && query.search().isPresent()
+                && !searchedObjects().contains(Long.toString(guest.id()))) {
+            return false;
+        }
+        String path = query.subject().path();
+        return query.subject() instanceof Subject.OfGuest of
+                ? file.guest().isEmpty() || file.isOf(of.guest())
+                : path.isEmpty()
+                        || file.paths().stream()
+                                .anyMatch(own -> own.startsWith(path) || isFormerName(own));
+    }
+
+    /** The names of the objects that may have had the searched text. */
+    private Set<String> searchedObjects() throws IOException {
+        if (searchedObjects.isEmpty()) {
+            List<String> names =
+                    database.list(
+                            """
+                            SELECT DISTINCT o.name FROM texts t CROSS JOIN facts f ON f.value = t.id
+                            CROSS JOIN objects o ON o.id = f.object WHERE coalesce(t.text LIKE ?, 1)""",
+                            row -> row.text(1),
+                            searchPattern());
+            searchedObjects = Optional.of(Set.copyOf(names));
+        }
+        return searchedObjects.get();
+    }
+
+    private boolean isFormerName(String path) {
+        return periods.stream().anyMatch(period -> period.path().equals(path));
+    }
+
+    private Optional<ChangedFile> narrowed(ChangeHead head, ChangedFile file) {
+        Optional<ChangedFile> part =
+                file.paths().stream().anyMatch(query.filter().path())
+                        ? ofSubject(head, file)
+                        : Optional.empty();
+        return query.isBySetting() ? part.flatMap(this::ofSettings) : part;
+    }
+
+    private Optional<ChangedFile> ofSubject(ChangeHead head, ChangedFile file) {
+        if (query.subject() instanceof Subject.OfGuest of) {
+            return file.isOf(of.guest())
+                    ? Optional.of(file)
+                    : file.withOnly(
+                            file.objects().stream()
+                                    .filter(
+                                            object ->
+                                                    Belongings.belongsTo(of.guest().key(), object))
+                                    .toList());
+        }
+        String subject = query.subject().path();
+        for (String path : file.paths()) {
+            Period now = new Period(path, head.firstIndex(), head.firstIndex());
+            if (subject.isEmpty()
+                    || path.startsWith(subject + "/")
+                    || periods.stream().anyMatch(period -> covers(period, now))) {
+                return Optional.of(file);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<ChangedFile> ofSettings(ChangedFile file) {
+        List<ObjectChange> objects = new ArrayList<>();
+        for (ObjectChange object : file.objects()) {
+            List<SettingChange> settings =
+                    object.settings().stream().filter(this::matches).toList();
+            // A snapshot repeats all settings of its guest, and changes none.
+            boolean isCopy = object.key().isSnapshot() && query.search().isEmpty();
+            if (!settings.isEmpty() && !isCopy) {
+                objects.add(new ObjectChange(object.key(), object.effect(), settings));
+            }
+        }
+        return file.withOnly(objects);
+    }
+
+    private boolean matches(SettingChange change) {
+        Optional<String> text = query.search().map(search -> search.toLowerCase(Locale.ROOT));
+        return setting.map(name -> change.names().anyMatch(name.asMatchPredicate())).orElse(true)
+                && (text.isEmpty()
+                        || Stream.concat(change.added().stream(), change.removed().stream())
+                                .anyMatch(
+                                        item ->
+                                                item.toLowerCase(Locale.ROOT)
+                                                        .contains(text.get())));
+    }
+}

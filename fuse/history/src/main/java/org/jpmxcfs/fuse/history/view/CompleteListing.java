@@ -1,0 +1,128 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.history.StepListing;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.NodeNames;
+import org.jpmxcfs.materializer.history.PathChange;
+
+/**
+ * Lists the changes of the view together with those of the files that it does not {@linkplain
+ * HistoryView#covers cover}, which are read from the journal.
+ */
+public final class CompleteListing {
+    private static final int PAGE_CHANGES = 1 << 10;
+
+    private final HistoryView view;
+    private final ChangeQuery query;
+    private final StepListing others;
+    private final NodeNames nodes;
+    private final Deque<Change> page = new ArrayDeque<>(); // of the view, not yet passed on
+    private long pagedTo; // the number of the last change that was read from the view
+    private boolean isViewRead;
+    private boolean goesOn = true;
+
+    public CompleteListing(HistoryView view, LiveHistory history, ChangeQuery query) {
+        this.view = view;
+        this.query = query;
+        this.nodes = history.nodes();
+        Predicate<String> isOther = query.filter().path().and(path -> !HistoryView.covers(path));
+        this.others =
+                new StepListing(
+                        history,
+                        query.subject().path(),
+                        query.filter().of(isOther),
+                        CompleteListing::isOutsideView,
+                        false);
+    }
+
+    /** The newest changes, oldest first. */
+    public List<Change> newest(int count) throws IOException {
+        List<Change> all = new ArrayList<>(view.newest(query, count));
+        others.newest(count).forEach(edit -> all.add(changeOf(edit, nodes)));
+        all.sort(Comparator.comparingLong(change -> change.head().number()));
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+
+    /** Passes changes to a consumer, oldest first, until that returns false. Call it once. */
+    public void forEach(Predicate<Change> out) throws IOException {
+        try {
+            others.forEach(
+                    edit -> {
+                        passViewUpTo(edit.index(), out);
+                        goesOn = goesOn && out.test(changeOf(edit, nodes));
+                        return goesOn;
+                    });
+            passViewUpTo(Long.MAX_VALUE, out);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void passViewUpTo(long number, Predicate<Change> out) {
+        while (goesOn && hasNext() && page.getFirst().head().number() <= number) {
+            goesOn = out.test(page.removeFirst());
+        }
+    }
+
+    private boolean hasNext() {
+        if (page.isEmpty() && !isViewRead) {
+            try {
+                new ChangeSearch(view.database(), query)
+                        .after(pagedTo)
+                        .forEach(false, change -> page.add(change) && page.size() < PAGE_CHANGES);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            isViewRead = page.size() < PAGE_CHANGES;
+            pagedTo = page.isEmpty() ? pagedTo : page.getLast().head().number();
+        }
+        return !page.isEmpty();
+    }
+
+    /** A save of a file that the view does not cover, as a change. */
+    public static Change changeOf(PathChange edit, NodeNames nodes) {
+        boolean wasThere = edit.sizeBefore() != PathChange.ABSENT || edit.target() != null;
+        boolean isThere = edit.sizeAfter() != PathChange.ABSENT;
+        ChangedFile file =
+                new ChangedFile(
+                        Optional.of(edit.path()).filter(path -> wasThere),
+                        Optional.of(edit.place()).filter(path -> isThere),
+                        edit.firstIndex() - 1,
+                        edit.index(),
+                        edit.kind() == PathChange.Kind.MAKE_DIRECTORY,
+                        Optional.empty(),
+                        List.of(),
+                        edit.kind() != PathChange.Kind.SET_MTIME);
+        ChangeHead head =
+                new ChangeHead(
+                        edit.index(),
+                        Optional.empty(),
+                        edit.firstIndex(),
+                        edit.timeMillis(),
+                        edit.origin(),
+                        nodes.of(edit.origin()),
+                        edit.by(),
+                        Optional.empty(),
+                        Optional.empty());
+        return new Change(head, List.of(file));
+    }
+
+    /** Whether a step is of files that the view does not cover. */
+    public static boolean isOutsideView(PathChange step) {
+        return step.takeover() == null
+                && !HistoryView.covers(step.path())
+                && !HistoryView.covers(step.place());
+    }
+}

@@ -1,0 +1,64 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.change.EntryFile;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+
+/**
+ * What one entry did to one path.
+ *
+ * @param source the path that it was renamed from
+ * @param isUnchanged whether its content is known to be the same: only its time was set, or it was
+ *     saved as it was
+ */
+record FileStep(
+        String path, Version before, Version after, Optional<String> source, boolean isUnchanged) {
+    /**
+     * A path at one moment.
+     *
+     * @param file empty if it has no objects, or cannot be read
+     * @param objects those of that file. An {@link EntryFile} is one object of the kind {@code
+     *     FILE}, with a setting for each entry.
+     */
+    record Version(
+            PathState state,
+            Optional<ObjectFile> file,
+            Optional<Map<ObjectKey, ConfigObject>> objects) {
+        static Version read(String path, PathState state, Optional<byte[]> content) {
+            Optional<EntryFile> form = EntryFile.at(path);
+            if (form.isEmpty()) {
+                Optional<ObjectFile> file = ObjectFile.read(path, content);
+                return new Version(state, file, file.map(ObjectFile::objects));
+            }
+            ObjectKey key = new ObjectKey(ObjectKind.FILE, path);
+            Optional<Map<String, String>> entries =
+                    content.isEmpty() ? Optional.of(Map.of()) : form.get().entries(content.get());
+            return new Version(
+                    state,
+                    Optional.empty(),
+                    entries.map(all -> Map.of(key, new ConfigObject(key, all))));
+        }
+    }
+
+    /** Whether the view reads the content of a file. */
+    static boolean isRead(String path) {
+        return ObjectFile.hasObjects(path) || EntryFile.at(path).isPresent();
+    }
+
+    /** Whether the view reads such a file, and cannot read one of these versions. */
+    boolean isOpaque() {
+        return isRead(path) && (before.objects().isEmpty() || after.objects().isEmpty());
+    }
+
+    /** Whether something changed that is no setting. */
+    boolean hasOtherLines() {
+        if (before.file().isEmpty() || after.file().isEmpty()) {
+            return !isUnchanged;
+        }
+        return !before.file().get().otherLines().equals(after.file().get().otherLines());
+    }
+}

@@ -1,0 +1,148 @@
+package org.jpmxcfs.fuse.history.view;
+
+import static org.jpmxcfs.fuse.history.view.ViewSchema.OPEN;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.GuestLives;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/** Finds guests by what people call them. The only place that does, for all commands. */
+public final class GuestFinder implements GuestLives {
+    /** An id alone, as HA writes it, or as the name of the file on whichever node. */
+    private static final Pattern ID =
+            Pattern.compile(
+                    "(?:vm:|ct:)?([1-9]\\d{0,9})|(?:.*\\b(?:qemu-server|lxc)/)?([1-9]\\d{0,9})\\.conf");
+
+    private static final String LIVES =
+            "SELECT id, path, guest_name FROM objects WHERE kind IN ('vm', 'ct') AND ";
+
+    private final DerivedDatabase database;
+
+    GuestFinder(DerivedDatabase database) {
+        this.database = database;
+    }
+
+    /** Whether an argument can name a guest at all. Otherwise there is no need to open the view. */
+    public static boolean mayName(String word) {
+        return ID.matcher(word).matches() || word.matches("(?!.*\\.cfg$)[A-Za-z0-9][\\w.-]*");
+    }
+
+    /**
+     * What an argument of a command stands for: its path if the history has that, else a guest,
+     * else the path after all.
+     *
+     * @param word the argument as it was given
+     * @param path the argument as a path in the tree
+     * @param index as in {@link #find}
+     */
+    public Subject subject(String word, String path, OptionalLong index) throws IOException {
+        boolean isKnown =
+                database.number("SELECT count(*) FROM paths WHERE path = ?", path) > 0
+                        || database.number(
+                                        "SELECT 1 FROM paths WHERE path > ?1 || '/' AND path < ?1 || '0'",
+                                        path)
+                                > 0;
+        Optional<GuestLife> guest =
+                isKnown || !mayName(word) ? Optional.empty() : find(word, index);
+        return guest.isPresent() ? new Subject.OfGuest(guest.get()) : new Subject.OfPath(path);
+    }
+
+    /** As {@link #subject}, but the path of a guest's configuration stands for that guest. */
+    public Subject guestOrPath(String word, String path, OptionalLong index) throws IOException {
+        Optional<GuestLife> guest =
+                GuestPath.parse(path) == null ? Optional.empty() : find(path, index);
+        return guest.isPresent() ? new Subject.OfGuest(guest.get()) : subject(word, path, index);
+    }
+
+    /**
+     * The guest with an id or a name, which may be a former one. Of several, that which exists
+     * comes first, then the newest.
+     *
+     * @param index a moment of the past; a guest that existed then comes before all others
+     * @throws UserException if several guests have the name now
+     */
+    public Optional<GuestLife> find(String idOrName, OptionalLong index) throws IOException {
+        Matcher id = ID.matcher(idOrName);
+        List<GuestLife> all =
+                id.matches()
+                        ? withId(Long.parseLong(id.group(id.group(1) == null ? 2 : 1)))
+                        : everNamed(idOrName);
+        long moment = index.orElse(OPEN - 1);
+        List<GuestLife> existing = all.stream().filter(guest -> guest.existsAt(moment)).toList();
+        List<GuestLife> named =
+                existing.stream().filter(guest -> guest.name().equals(idOrName)).toList();
+        if (named.size() > 1) {
+            throw new UserException(
+                    "%s is the name of several guests: %s; give the id of one"
+                            .formatted(
+                                    Printable.line(idOrName),
+                                    named.stream()
+                                            .map(guest -> guest.key().toString())
+                                            .collect(Collectors.joining(", "))));
+        }
+        List<GuestLife> earlier =
+                all.stream().filter(guest -> guest.firstIndex() <= moment).toList();
+        return List.of(named, existing, earlier, all).stream()
+                .filter(guests -> !guests.isEmpty())
+                .findFirst()
+                .map(guests -> guests.get(guests.size() - 1));
+    }
+
+    @Override
+    public boolean isSame(long id, long index) throws IOException {
+        return withId(id).stream().anyMatch(guest -> !guest.isDestroyed() && guest.existsAt(index));
+    }
+
+    /** All guests that have had an id, the one that ended first at the beginning. */
+    public List<GuestLife> withId(long id) throws IOException {
+        return database.list(LIVES + "name = ? ORDER BY until, id", this::read, Long.toString(id));
+    }
+
+    /** The guest that a changed file belongs to. */
+    public GuestLife of(ChangedFile.Owner owner) throws IOException {
+        return database.first(LIVES + "id = ?", this::read, owner.life()).orElseThrow();
+    }
+
+    private List<GuestLife> everNamed(String name) throws IOException {
+        return database.list(
+                LIVES
+                        + """
+                        id IN (
+                            SELECT f.object FROM texts t CROSS JOIN facts f ON f.value = t.id
+                            CROSS JOIN keys k ON k.id = f.key
+                            WHERE t.hash = ? AND t.text = ? AND k.section = ''
+                            AND k.name IN ('name', 'hostname'))
+                        ORDER BY until, id""",
+                this::read,
+                name.hashCode(),
+                name);
+    }
+
+    private GuestLife read(DerivedDatabase.Row row) throws IOException {
+        List<GuestLife.Period> periods =
+                database.list(
+                        """
+                        SELECT f.since, f.until FROM keys k CROSS JOIN facts f ON f.key = k.id
+                        WHERE k.section = '' AND k.name = ? AND f.object = ? ORDER BY f.until""",
+                        fact ->
+                                new GuestLife.Period(
+                                        fact.number(1),
+                                        fact.number(2) == OPEN
+                                                ? OptionalLong.empty()
+                                                : OptionalLong.of(fact.number(2))),
+                        ViewSchema.EXISTS,
+                        row.number(1));
+        return new GuestLife(row.number(1), GuestPath.parse(row.text(2)), row.text(3), periods);
+    }
+}

@@ -1,0 +1,270 @@
+package org.jpmxcfs.fuse.history.view;
+
+import static org.jpmxcfs.fuse.history.view.ViewSchema.OPEN;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.EditGrouping;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.change.Programs;
+import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
+import org.jpmxcfs.fuse.history.view.FileStep.Version;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * Follows the lives of guests: the only definition of "the same guest".
+ *
+ * <ul>
+ *   <li>A recorded deletion ends a life, whatever the next guest with that id looks like.
+ *   <li>An ended life continues if a configuration that it once had comes back: written by this
+ *       program or a state transfer, or by anybody if no deletion was recorded.
+ *   <li>A state transfer is a gap in the history. Only there, other UUIDs or MAC addresses show
+ *       that the guest was replaced.
+ * </ul>
+ */
+final class GuestRecorder {
+    /** A life of a guest, by its id in the view, with its newest path and name. */
+    record Life(long id, String path, String name) {}
+
+    /**
+     * A life that has ended.
+     *
+     * @param change the number of the change that ended it; 0 if that is not retained
+     * @param movedAwayMillis when its file was renamed; 0 if it was not
+     */
+    private record Ended(Life life, long change, boolean isDestroyed, long movedAwayMillis) {}
+
+    private final DerivedDatabase database;
+    private final FactRecorder facts;
+
+    GuestRecorder(DerivedDatabase database, FactRecorder facts) {
+        this.database = database;
+        this.facts = facts;
+    }
+
+    /**
+     * Records the files of one guest in one step. If it was moved, one has it before and the other
+     * after. A second file with the same id is no guest, and gets no life.
+     *
+     * @return the lives by path
+     */
+    Map<String, Life> record(ObjectKey key, List<FileStep> files, Cause cause) throws IOException {
+        Optional<Life> living = living(key);
+        Optional<FileStep> from =
+                living.flatMap(
+                        life ->
+                                files.stream()
+                                        .filter(file -> file.path().equals(life.path()))
+                                        .findFirst());
+        Optional<FileStep> to =
+                Stream.concat(from.stream(), files.stream())
+                        .filter(file -> file.after().state() == PathState.FILE)
+                        .findFirst();
+        if (from.isEmpty() && (living.isPresent() || to.isEmpty())) {
+            return Map.of();
+        }
+        Map<String, Life> lives = new HashMap<>();
+        if (from.isPresent()
+                && to.isPresent()
+                && !isReplaced(living.get(), key, from.get(), to.get(), cause)) {
+            Life life = update(living.get(), key, from.get(), to.get(), cause);
+            lives.put(from.get().path(), life);
+            lives.put(to.get().path(), life);
+            return lives;
+        }
+        if (from.isPresent()) {
+            end(living.get(), key, from.get(), cause);
+            lives.put(from.get().path(), living.get());
+        }
+        if (to.isPresent()) {
+            lives.put(to.get().path(), begin(key, to.get(), cause));
+        }
+        return lives;
+    }
+
+    /** The guest with an id that exists, or that the same change has destroyed. */
+    Optional<Life> withId(long id, Cause cause) throws IOException {
+        return database.first(
+                """
+                SELECT id, path, guest_name FROM objects
+                WHERE name = ? AND kind IN ('vm', 'ct') AND until >= ? ORDER BY until DESC""",
+                GuestRecorder::life,
+                Long.toString(id),
+                cause.change().map(change -> change.id).orElse(OPEN));
+    }
+
+    private Optional<Life> living(ObjectKey key) throws IOException {
+        return database.first(
+                "SELECT id, path, guest_name FROM objects WHERE name = ? AND kind = ? AND until = ?",
+                GuestRecorder::life,
+                key.name(),
+                key.kind().label(),
+                OPEN);
+    }
+
+    private static Life life(DerivedDatabase.Row row) throws IOException {
+        return new Life(row.number(1), row.text(2), row.text(3));
+    }
+
+    // --- which life a configuration belongs to --------------------------------------------------
+
+    private boolean isReplaced(Life life, ObjectKey key, FileStep from, FileStep to, Cause cause)
+            throws IOException {
+        return cause.isTakeover()
+                && definition(from.before()).isAnotherThan(definition(to.after()))
+                && !hasHad(life, key, to.after());
+    }
+
+    private static GuestDefinition definition(Version version) {
+        return GuestDefinition.of(version.file().flatMap(ObjectFile::content).orElse(new byte[0]));
+    }
+
+    /**
+     * The ended life that a new file continues; of several, that which an undo names, else the
+     * last.
+     */
+    private Optional<Life> continuedBy(ObjectKey key, Version created, OpenChange change)
+            throws IOException {
+        List<Ended> ended = ended(key);
+        // An editor has just renamed the file, in order to create it again.
+        if (!ended.isEmpty()
+                && ended.get(0).movedAwayMillis() != 0
+                && EditGrouping.isTogether(
+                        ended.get(0).movedAwayMillis(), change.seconds * 1_000)) {
+            return Optional.of(ended.get(0).life());
+        }
+        Optional<UndoRange> undo = UndoRange.of(change.by);
+        boolean bringsBack =
+                undo.isPresent() || change.isTakeover || Programs.isThisProgram(change.by);
+        Optional<Life> found = Optional.empty();
+        for (Ended one : ended) {
+            boolean isPreferred =
+                    found.isEmpty()
+                            || undo.filter(range -> range.contains(one.change())).isPresent();
+            if (isPreferred
+                    && (bringsBack || !one.isDestroyed())
+                    && hasHad(one.life(), key, created)) {
+                found = Optional.of(one.life());
+            }
+        }
+        return found;
+    }
+
+    /** The ended lives with an id, the last one first. */
+    private List<Ended> ended(ObjectKey key) throws IOException {
+        return database.list(
+                """
+                SELECT o.id, o.path, o.guest_name, c.number, o.is_destroyed, o.moved_away_millis
+                FROM objects o LEFT JOIN steps s ON s.entry = o.until
+                LEFT JOIN change_log c ON c.id = s.change
+                WHERE o.name = ? AND o.kind = ? ORDER BY o.until DESC""",
+                row -> new Ended(life(row), row.number(4), row.flag(5), row.number(6)),
+                key.name(),
+                key.kind().label());
+    }
+
+    /**
+     * Whether a life has had each setting of a configuration at some time. An undo may leave out
+     * destroyed disks, and adapts the boot order and the unused disks to that.
+     */
+    private boolean hasHad(Life life, ObjectKey key, Version version) throws IOException {
+        Map<String, String> settings =
+                new LinkedHashMap<>(
+                        version.objects()
+                                .map(all -> all.get(key))
+                                .map(ConfigObject::settings)
+                                .orElse(Map.of()));
+        settings.keySet().removeIf(name -> name.equals("boot") || Disk.isUnused(name));
+        return !settings.isEmpty() && facts.hasHad(life.id(), new ConfigObject(key, settings));
+    }
+
+    // --- what is written ------------------------------------------------------------------------
+
+    // That a guest came, went or moved is certain also if its file cannot be read.
+    private Life begin(ObjectKey key, FileStep file, Cause cause) throws IOException {
+        Optional<Life> continued =
+                cause.change().isPresent()
+                        ? continuedBy(key, file.after(), cause.change().get())
+                        : Optional.empty();
+        Life life =
+                continued.isPresent()
+                        ? continued.get()
+                        : new Life(facts.insertObject(key, file.path(), cause), file.path(), "");
+        if (continued.isPresent()) {
+            database.run("UPDATE objects SET until = ? WHERE id = ?", OPEN, life.id());
+        }
+        Map<ObjectKey, ConfigObject> after =
+                file.after().objects().orElse(Map.of(key, new ConfigObject(key, Map.of())));
+        record(life, Map.of(), after, cause);
+        record(life, Map.of(), location(key, file), cause);
+        if (continued.isPresent()) {
+            facts.keepAuthors(life.id(), cause.entry());
+        }
+        return named(life, file.path(), after.get(key));
+    }
+
+    private Life update(Life life, ObjectKey key, FileStep from, FileStep to, Cause cause)
+            throws IOException {
+        Map<ObjectKey, ConfigObject> before = facts.objects(from.path(), from.before());
+        Map<ObjectKey, ConfigObject> after = to.after().objects().orElse(before);
+        record(life, before, after, cause.in(from).in(to));
+        record(life, location(key, from), location(key, to), cause);
+        return named(life, to.path(), after.get(key));
+    }
+
+    private void end(Life life, ObjectKey key, FileStep file, Cause cause) throws IOException {
+        record(life, facts.objects(file.path(), file.before()), Map.of(), cause);
+        record(life, location(key, file), Map.of(), cause);
+        boolean isMovedAway = file.after().state() == PathState.MOVED_AWAY;
+        database.run(
+                "UPDATE objects SET until = ?, is_destroyed = ?, moved_away_millis = ? WHERE id = ?",
+                cause.entry(),
+                !isMovedAway && !cause.isTakeover(),
+                isMovedAway ? cause.change().orElseThrow().seconds * 1_000 : 0,
+                life.id());
+    }
+
+    private void record(
+            Life life,
+            Map<ObjectKey, ConfigObject> before,
+            Map<ObjectKey, ConfigObject> after,
+            Cause cause)
+            throws IOException {
+        for (ObjectChange change : ObjectChange.between(before, after)) {
+            facts.record(life.id(), change, cause);
+        }
+    }
+
+    private static Map<ObjectKey, ConfigObject> location(ObjectKey guest, FileStep file) {
+        ObjectKey key = guest.withSection(GuestLife.LOCATION);
+        String node = GuestPath.parse(file.path()).node();
+        return Map.of(key, new ConfigObject(key, Map.of(GuestLife.NODE, node)));
+    }
+
+    /** A guest keeps its name while its file has none: Proxmox empties it before it deletes it. */
+    private Life named(Life life, String path, ConfigObject guest) throws IOException {
+        String name = guest.setting("name").or(() -> guest.setting("hostname")).orElse(life.name());
+        Life next = new Life(life.id(), path, name);
+        if (!next.equals(life)) {
+            database.run(
+                    "UPDATE objects SET path = ?, guest_name = ? WHERE id = ?",
+                    path,
+                    name,
+                    life.id());
+        }
+        return next;
+    }
+}

@@ -1,0 +1,395 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.status.ViewProgress;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.DiskSpace;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.AtomicWrites;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.sqlite.StoreException;
+
+/**
+ * The history as changes of objects and settings. It has all changes that were final when it was
+ * opened, and stays as it is until it is closed. One thread.
+ */
+public final class HistoryView implements AutoCloseable {
+    private static final long STALLED_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+
+    /** Room for what is written between two checks of the free space. */
+    private static final long ROUND_BYTES = 64L << 20;
+
+    /** Fails if a further round of building must not begin. */
+    @FunctionalInterface
+    private interface RoundCheck {
+        void run() throws IOException;
+    }
+
+    /** Asks a daemon to bring its view up to date; see {@link ViewKeeper#update}. */
+    @FunctionalInterface
+    public interface Daemon {
+        ViewProgress update() throws IOException;
+    }
+
+    /**
+     * Gives a change that a query has found all its settings, with their whole values. The view
+     * abridges very long lists and large state transfers, so that a listing of them fits in memory;
+     * JSON for programs expands one change at a time.
+     */
+    @FunctionalInterface
+    public interface Expander {
+        Change expand(Change found) throws IOException;
+    }
+
+    private final DerivedDatabase database;
+    private final Closeable writer; // what this process has opened to make the view
+    private final long lastIndex;
+
+    private HistoryView(DerivedDatabase database, Closeable writer, long lastIndex) {
+        this.database = database;
+        this.lastIndex = lastIndex;
+        this.writer = writer;
+    }
+
+    /**
+     * Whether the view has the changes of a path: all but temporary files and those of services.
+     */
+    public static boolean covers(String path) {
+        return !AtomicWrites.isTemporary(path) && !BackgroundPaths.isAny(path);
+    }
+
+    /**
+     * The view of a running node, once its daemon has brought it up to date. A file that is not
+     * what the daemon says is deleted, so that the daemon rebuilds it.
+     */
+    public static HistoryView of(DataDirectory data, Daemon daemon, ProgressListener progress)
+            throws IOException {
+        ViewProgress now = daemon.update();
+        long wanted = now.lastIndex();
+        long reached = -1;
+        int mismatchCount = 0;
+        long movedNanos = System.nanoTime();
+        while (System.nanoTime() - movedNanos < STALLED_NANOS_MAX) {
+            if (now.covers(wanted)) {
+                Optional<DerivedDatabase> database = toRead(data.view(), now.storedIndex());
+                if (database.isPresent()) {
+                    return new HistoryView(database.get(), () -> {}, now.index());
+                }
+                // The first time, the daemon may have begun to rebuild it since its answer.
+                mismatchCount++;
+                if (mismatchCount == 2) {
+                    DerivedDatabase.delete(data.view());
+                    reached = -1;
+                } else if (mismatchCount > 3) {
+                    break;
+                }
+            } else if (Math.min(now.index(), wanted) > reached) {
+                reached = Math.min(now.index(), wanted);
+                movedNanos = System.nanoTime();
+                progress.advance(reached, wanted);
+            }
+            now = daemon.update();
+        }
+        throw new UserException(
+                "the daemon does not bring %s up to date; see 'jpmxcfs health'"
+                        .formatted(data.view()));
+    }
+
+    /** Empty if the file is missing, damaged, or has not reached a position. */
+    private static Optional<DerivedDatabase> toRead(Path file, long position) throws IOException {
+        try {
+            return Files.exists(file)
+                    ? ifComplete(DerivedDatabase.toRead(file), file, position)
+                    : Optional.empty();
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.DAMAGED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<DerivedDatabase> ifComplete(
+            DerivedDatabase database, Path file, long position) throws IOException {
+        boolean isComplete = false;
+        try {
+            if (ViewSchema.isIn(database)) {
+                isComplete = database.number("SELECT position FROM state") >= position;
+            } else if (database.number("PRAGMA user_version") > 0) {
+                throw new UserException(file + " is kept by another version of this program");
+            }
+            return isComplete ? Optional.of(database) : Optional.empty();
+        } finally {
+            if (!isComplete) {
+                database.close();
+            }
+        }
+    }
+
+    /**
+     * The view of a stopped node, which this process brings up to date. If the data directory
+     * cannot be written, or its disk is nearly full, it is a {@linkplain #temporary temporary} one.
+     */
+    public static HistoryView ofStopped(DataDirectory data, ProgressListener progress)
+            throws IOException {
+        return ofStopped(data, progress, DiskSpace::freeBytes);
+    }
+
+    static HistoryView ofStopped(
+            DataDirectory data, ProgressListener progress, ToLongFunction<Path> freeBytes)
+            throws IOException {
+        RoundCheck hasSpace =
+                () -> {
+                    if (freeBytes.applyAsLong(data.journal()) < freeBytesMin(data)) {
+                        throw new FileSystemException(data + " is nearly full");
+                    }
+                };
+        try {
+            return updated(data, data.view(), progress, hasSpace);
+        } catch (StoreException | FileSystemException unusable) {
+            return temporary(data, progress, freeBytes);
+        }
+    }
+
+    /**
+     * The free space below which the view in a data directory does not grow. Retention keeps the
+     * whole reserve free, so this is reached only when others fill the disk.
+     */
+    static long freeBytesMin(DataDirectory data) {
+        return DiskLimits.of(data).reserveBytes() / 2;
+    }
+
+    /**
+     * A view that is built from the whole journal, and is deleted when it is closed. It leaves the
+     * reserve of its disk free, because the journal may be on the same one.
+     */
+    public static HistoryView temporary(DataDirectory data, ProgressListener progress)
+            throws IOException {
+        return temporary(data, progress, DiskSpace::freeBytes);
+    }
+
+    static HistoryView temporary(
+            DataDirectory data, ProgressListener progress, ToLongFunction<Path> freeBytes)
+            throws IOException {
+        // The open files stay readable after the directory is deleted.
+        try (ScratchDirectory scratch = new ScratchDirectory()) {
+            Path directory = scratch.path();
+            return updated(
+                    data,
+                    directory.resolve(data.view().getFileName()),
+                    progress,
+                    () -> requireSpace(data, directory, freeBytes.applyAsLong(directory)));
+        }
+    }
+
+    private static void requireSpace(DataDirectory data, Path directory, long freeBytes)
+            throws UserException {
+        long neededBytes = DiskLimits.of(data, directory).reserveBytes() + ROUND_BYTES;
+        if (freeBytes < neededBytes) {
+            throw new UserException(
+                    "%s: no space for a temporary view of the history (%d MiB are free, and it needs more than %d MiB); free some space"
+                            .formatted(directory.getParent(), freeBytes >> 20, neededBytes >> 20));
+        }
+    }
+
+    private static HistoryView updated(
+            DataDirectory data, Path file, ProgressListener progress, RoundCheck check)
+            throws IOException {
+        ViewUpdater updater = new ViewUpdater(data, file);
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+            EntrySource entries = OpenPast.finalEntries(journal, data);
+            long last = entries.lastIndex();
+            do {
+                check.run();
+                long startNanos = System.nanoTime();
+                updater.advance(
+                        entries,
+                        journal.id(),
+                        () -> {
+                            progress.advance(updater.position(), last);
+                            return System.nanoTime() - startNanos > ViewKeeper.ROUND_NANOS;
+                        });
+            } while (updater.position() < last);
+            updater.store();
+            DerivedDatabase database =
+                    toRead(file, last)
+                            .orElseThrow(
+                                    () ->
+                                            new StoreException(
+                                                    StoreException.Reason.BUSY,
+                                                    file + " was replaced by another process"));
+            return new HistoryView(database, updater::close, last);
+        } catch (IOException | RuntimeException e) {
+            updater.close();
+            throw e;
+        }
+    }
+
+    /** All files of the change with a number, or of which that entry is a step. */
+    public Optional<Change> change(long number) throws IOException {
+        ChangeReader reader = new ChangeReader(database);
+        Optional<ChangeHead> head =
+                reader.head(database.number("SELECT change FROM steps WHERE entry = ?", number));
+        return head.isPresent() ? Optional.of(reader.change(head.get())) : Optional.empty();
+    }
+
+    /** The number of the change with a name; fails unless there is exactly one. */
+    public long numberOf(ChangeName name) throws IOException {
+        List<Long> numbers =
+                database.list(
+                        "SELECT DISTINCT c.number FROM steps s JOIN change_log c ON c.id = s.change WHERE s.name = ? ORDER BY 1",
+                        row -> row.number(1),
+                        name.code());
+        if (numbers.isEmpty()) {
+            throw new UserException(
+                    "this node's history has no change %s; check the name, or run the command on the node that showed it"
+                            .formatted(name));
+        }
+        if (numbers.size() > 1) {
+            throw new UserException(
+                    "the changes %s all have the name %s; give the number of one"
+                            .formatted(numbers, name));
+        }
+        return numbers.get(0);
+    }
+
+    /** Passes changes to a consumer, oldest first, until that returns false. */
+    public void forEach(ChangeQuery query, Predicate<Change> out) throws IOException {
+        new ChangeSearch(database, query).forEach(false, out);
+    }
+
+    /** The newest changes, oldest first. */
+    public List<Change> newest(ChangeQuery query, int count) throws IOException {
+        List<Change> changes = new ArrayList<>();
+        if (count > 0) {
+            new ChangeSearch(database, query)
+                    .forEach(true, change -> changes.add(change) && changes.size() < count);
+        }
+        Collections.reverse(changes);
+        return changes;
+    }
+
+    /** The expander for the changes that a query finds. */
+    public Expander expander(ChangeQuery query) throws IOException {
+        return new ChangeSearch(database, query)::expand;
+    }
+
+    /** The number of the last change at a moment, which need not be in reach of the history. */
+    public OptionalLong changeAt(Optional<Moment> moment) throws IOException {
+        Optional<Instant> time = moment.flatMap(Moment::asTime);
+        if (time.isEmpty()) {
+            return moment.map(Moment::asIndex).orElse(OptionalLong.empty());
+        }
+        return OptionalLong.of(
+                database.number(
+                        "SELECT number FROM change_log WHERE time_millis <= ? ORDER BY time_millis DESC",
+                        time.get().toEpochMilli()));
+    }
+
+    public GuestFinder guests() {
+        return new GuestFinder(database);
+    }
+
+    /** The present settings of a guest or a file; of a destroyed guest, its last ones. */
+    public List<Blame> blame(Subject subject) throws IOException {
+        long index = ViewSchema.OPEN - 1;
+        if (subject instanceof Subject.OfGuest of && of.guest().isDestroyed()) {
+            long end = of.guest().endIndex().getAsLong();
+            long before = change(end).map(change -> change.head().firstIndex()).orElse(end) - 1;
+            index = Math.max(of.guest().firstIndex(), before);
+        }
+        return blame(subject, index);
+    }
+
+    /** The settings of a guest or a file after an entry. */
+    public List<Blame> blame(Subject subject, long index) throws IOException {
+        return Blame.of(database, subject, index);
+    }
+
+    /** Whether a change has locked a guest for a task, and nothing has touched the guest since. */
+    public boolean isUnfinished(Change change) throws IOException {
+        for (ChangedFile file : change.files()) {
+            if (change.head().takeover().isEmpty()
+                    && file.objects().stream().anyMatch(HistoryView::locksForTask)) {
+                ChangeQuery ofFile =
+                        new ChangeQuery(
+                                new Subject.OfPath(file.path()),
+                                ChangeFilter.ALL,
+                                Optional.empty(),
+                                Optional.empty(),
+                                true);
+                if (newest(ofFile, 1).stream()
+                        .allMatch(last -> last.head().equals(change.head()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean locksForTask(ObjectChange object) {
+        return object.key().kind().isGuest()
+                && object.key().section().isEmpty()
+                && object.setting("lock")
+                        .flatMap(SettingChange::after)
+                        .filter(ChangeGrouping.TASK_LOCKS::contains)
+                        .isPresent();
+    }
+
+    /** An entry up to which the view has all changes. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    /** The last entry whose changes retention has deleted. */
+    public long baseIndex() throws IOException {
+        return database.number("SELECT base FROM state");
+    }
+
+    /** Whether a question has failed because the file is damaged. */
+    public boolean isDamaged() {
+        return database.isDamaged();
+    }
+
+    DerivedDatabase database() {
+        return database;
+    }
+
+    /** Deletes a file that was found damaged, so that the next reader gets a rebuilt one. */
+    @Override
+    public void close() throws IOException {
+        try (writer;
+                database) {
+            if (database.isDamaged()) {
+                database.discard();
+            }
+        }
+    }
+}

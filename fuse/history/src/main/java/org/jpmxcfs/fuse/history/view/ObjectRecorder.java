@@ -1,0 +1,82 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
+import org.jpmxcfs.fuse.history.view.GuestRecorder.Life;
+import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * Writes the objects that a step changed to the view.
+ *
+ * <p>While a file cannot be read, its objects keep their last settings. What differs in its next
+ * readable version has no known author.
+ */
+final class ObjectRecorder {
+    private static final Pattern GUEST_FIREWALL = Pattern.compile("firewall/([1-9]\\d{0,9})\\.fw");
+
+    private final DerivedDatabase database;
+    private final FactRecorder facts;
+    private final GuestRecorder guests;
+
+    ObjectRecorder(DerivedDatabase database, ViewIds ids) {
+        this.database = database;
+        this.facts = new FactRecorder(database, ids);
+        this.guests = new GuestRecorder(database, facts);
+    }
+
+    /** Records files of one entry. Returns the guests that paths belong to. */
+    Map<String, Life> record(List<FileStep> files, Cause cause) throws IOException {
+        Map<ObjectKey, List<FileStep>> byGuest = new LinkedHashMap<>();
+        for (FileStep file : files) {
+            GuestPath guest = GuestPath.parse(file.path());
+            if (guest != null) {
+                byGuest.computeIfAbsent(ObjectFile.keyOf(guest), key -> new ArrayList<>())
+                        .add(file);
+            } else if (file.after().objects().isPresent()) {
+                recordFile(file, cause);
+            }
+        }
+        Map<String, Life> lives = new HashMap<>();
+        for (Map.Entry<ObjectKey, List<FileStep>> guest : byGuest.entrySet()) {
+            lives.putAll(guests.record(guest.getKey(), guest.getValue(), cause));
+        }
+        for (FileStep file : files) {
+            Matcher firewall = GUEST_FIREWALL.matcher(file.path());
+            if (firewall.matches()) {
+                guests.withId(Long.parseLong(firewall.group(1)), cause)
+                        .ifPresent(life -> lives.put(file.path(), life));
+            }
+        }
+        return lives;
+    }
+
+    private void recordFile(FileStep file, Cause cause) throws IOException {
+        Map<ObjectKey, ConfigObject> before = facts.objects(file.path(), file.before());
+        for (ObjectChange change :
+                ObjectChange.between(before, file.after().objects().orElseThrow())) {
+            ObjectKey key = change.key();
+            long id =
+                    database.number(
+                            "SELECT id FROM objects WHERE name = ? AND kind = ? AND +path = ?",
+                            key.name(),
+                            key.kind().label(),
+                            file.path());
+            facts.record(
+                    id == 0 ? facts.insertObject(key, file.path(), cause) : id,
+                    change,
+                    cause.in(file));
+        }
+    }
+}

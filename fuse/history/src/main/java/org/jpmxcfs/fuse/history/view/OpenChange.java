@@ -1,0 +1,97 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/** A recent change, which further steps may continue. */
+final class OpenChange {
+    private static final Pattern TASK = Pattern.compile("[a-z][\\w-]*(?: [^\\s/]+)?");
+
+    /** A setting of an object, by the ids of both in the view. */
+    record Place(long object, long key) {}
+
+    /** Its first entry. */
+    final long id;
+
+    final int origin;
+    final boolean isTakeover;
+
+    /** What it has left at each path that it touched; {@link #leave} adds to it. */
+    final Map<String, PathState> paths = new HashMap<>();
+
+    /** Where it has left each guest, by id. */
+    private final Map<Long, String> guestPaths = new HashMap<>();
+
+    /** The paths with a version that could not be read; their settings are not listed. */
+    final Set<String> opaquePaths = new HashSet<>();
+
+    /** The secrets that it replaced, to notice that a later step puts them back. Never stored. */
+    final Map<Place, String> secrets = new HashMap<>();
+
+    /** Its last entry so far. */
+    long number;
+
+    /** The time of its last step, by {@link StepReader.Step#seconds}. */
+    long seconds;
+
+    /** The time of its last entry. */
+    long timeMillis;
+
+    /** Its author, with a request only if that is a task. */
+    Author by = Author.UNKNOWN;
+
+    RequestId request = RequestId.NONE;
+
+    OpenChange(long id, int origin, boolean isTakeover) {
+        this.id = id;
+        this.origin = origin;
+        this.isTakeover = isTakeover;
+    }
+
+    /** Notes what it has left at a path. */
+    void leave(String path, PathState state) {
+        paths.put(path, state);
+        GuestPath guest = GuestPath.parse(path);
+        if (guest == null) {
+            return;
+        }
+        if (state == PathState.FILE) {
+            guestPaths.put(guest.id(), path);
+        } else {
+            guestPaths.remove(guest.id(), path);
+        }
+    }
+
+    /**
+     * Whether it may go on with the guests at these paths: none is the successor of a guest that it
+     * destroyed, and none was moved there by another change.
+     */
+    boolean mayContinueGuestsAt(Set<String> next) {
+        for (String path : next) {
+            GuestPath guest = GuestPath.parse(path);
+            if (guest != null
+                    && (paths.get(path) == PathState.NOTHING
+                            || !next.contains(guestPaths.getOrDefault(guest.id(), path)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void attributeTo(Author author, RequestId id) {
+        by = author.workingFor(author.apiUser(), taskOf(author));
+        request = id;
+    }
+
+    /**
+     * Type and id of the task that an author works for, such as {@code qmdestroy 117}; or empty.
+     */
+    static String taskOf(Author author) {
+        return TASK.matcher(author.apiRequest()).matches() ? author.apiRequest() : "";
+    }
+}

@@ -1,0 +1,249 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.view.FileStep.Version;
+import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.history.NodeNames;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Content;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/** Applies entries to a tree of its own, and tells what each did to the files of the view. */
+final class StepReader {
+    /**
+     * An entry that changed files of the view, or replaced the whole tree.
+     *
+     * @param seconds its time as all nodes have it: that of the tree's root after it
+     * @param parts one, unless it is a takeover
+     * @param sizeBytes of the contents that the parts keep
+     * @param takeover says why the tree was replaced
+     * @param undo see {@link UndoNote#attribution}
+     */
+    record Step(
+            Entry entry,
+            ChangeName name,
+            long seconds,
+            List<Part> parts,
+            long sizeBytes,
+            Optional<String> takeover,
+            UnaryOperator<Entry> undo) {}
+
+    /**
+     * Files that are parsed and recorded together, so that a whole tree is never in memory as
+     * objects.
+     */
+    @FunctionalInterface
+    interface Part {
+        List<FileStep> read();
+    }
+
+    /** A path before it is read. Only files that the view reads have their content here. */
+    private record Found(PathState state, Optional<Content> content) {
+        static final Found NOTHING = new Found(PathState.NOTHING, Optional.empty());
+        static final Found MOVED_AWAY = new Found(PathState.MOVED_AWAY, Optional.empty());
+    }
+
+    private final Replayer replayer;
+    private final Tree tree;
+    private final RecentVersions versions = new RecentVersions();
+
+    StepReader(Replayer replayer) {
+        this.replayer = replayer;
+        this.tree = replayer.tree();
+    }
+
+    /** All files of the present tree, as if they had just been created. */
+    List<Part> everything() throws IOException {
+        Map<String, Found> all = findAll();
+        all.values().removeIf(file -> file.content().isEmpty());
+        return parts(all.keySet(), Map.of(), all);
+    }
+
+    /** A part for each guest, with both paths if it moved, and then one for each other path. */
+    private List<Part> parts(
+            Collection<String> paths, Map<String, Found> before, Map<String, Found> after) {
+        Map<Long, List<String>> ofGuests = new LinkedHashMap<>();
+        List<List<String>> others = new ArrayList<>();
+        for (String path : paths) {
+            GuestPath guest = GuestPath.parse(path);
+            if (guest == null) {
+                others.add(List.of(path));
+            } else {
+                ofGuests.computeIfAbsent(guest.id(), id -> new ArrayList<>()).add(path);
+            }
+        }
+        Function<String, FileStep> read =
+                path -> between(path, before.getOrDefault(path, Found.NOTHING), after.get(path));
+        return Stream.concat(ofGuests.values().stream(), others.stream())
+                .<Part>map(part -> () -> part.stream().map(read).toList())
+                .toList();
+    }
+
+    Optional<Step> apply(Entry entry) throws IOException {
+        if (entry.mutation() instanceof Transfer.Committed) {
+            return applyTakeover(entry);
+        }
+        Map<String, Found> before = new HashMap<>();
+        List<String> paths = Replayer.pathsOf(entry, tree);
+        for (String path : paths) {
+            if (HistoryView.covers(path)) {
+                before.put(path, find(path));
+            }
+        }
+        if (before.isEmpty()) {
+            replayer.apply(entry);
+            return Optional.empty();
+        }
+        boolean isSavedAsItWas = paths.size() == 2 && haveOneContent(paths.get(0), paths.get(1));
+        PathChange change = replayer.change(entry);
+        if (change == null) {
+            return Optional.empty();
+        }
+        String place = change.place();
+        boolean isMoved = !place.equals(change.path()) && before.containsKey(change.path());
+        boolean isUnchanged = isSavedAsItWas || change.kind() == PathChange.Kind.SET_MTIME;
+        Optional<String> source = Optional.of(change.path()).filter(path -> isMoved);
+        Found after = find(place);
+        Part part =
+                () -> {
+                    List<FileStep> files = new ArrayList<>();
+                    source.ifPresent(
+                            path -> files.add(between(path, before.get(path), Found.MOVED_AWAY)));
+                    if (before.containsKey(place)) {
+                        files.add(
+                                new FileStep(
+                                        place,
+                                        read(place, before.get(place)),
+                                        read(place, after),
+                                        source,
+                                        isUnchanged));
+                    }
+                    return files;
+                };
+        return Optional.of(
+                new Step(
+                        entry,
+                        ChangeName.ofStep(tree.root()),
+                        tree.root().mtime(),
+                        List.of(part),
+                        sizeOf(before.values()) + sizeOf(List.of(after)) + sizeOf(entry),
+                        Optional.empty(),
+                        UndoNote.attribution(entry.timeMillis(), place, tree)));
+    }
+
+    private static long sizeOf(Collection<Found> files) {
+        return files.stream()
+                .flatMap(file -> file.content().stream())
+                .mapToLong(Content::size)
+                .sum();
+    }
+
+    private static long sizeOf(Entry entry) {
+        return entry.mutation() instanceof Mutation.Write write ? write.data().length : 0;
+    }
+
+    /** Proxmox saves files such as {@code vzdump.cron} also when it has changed nothing in them. */
+    private boolean haveOneContent(String path, String other) throws IOException {
+        Attributes one = tree.find(path);
+        Attributes two = tree.find(other);
+        if (one == null
+                || two == null
+                || one.isDirectory()
+                || two.isDirectory()
+                || one.size() != two.size()) {
+            return false;
+        }
+        byte[] content = content(one).toBytes();
+        return Arrays.equals(content, content(two).toBytes()) && !RemovedContent.isIn(content);
+    }
+
+    private Optional<Step> applyTakeover(Entry entry) throws IOException {
+        Map<String, Found> before = findAll();
+        Attributes rootBefore = tree.root();
+        PathChange change = replayer.change(entry);
+        if (change == null) {
+            return Optional.empty();
+        }
+        Map<String, Found> after = new LinkedHashMap<>();
+        for (String path : change.takeover().sizes().keySet()) {
+            if (HistoryView.covers(path)) {
+                Found old = before.getOrDefault(path, Found.NOTHING);
+                Found now = find(path);
+                if (old.state() != PathState.DIRECTORY || now.state() != PathState.DIRECTORY) {
+                    after.put(path, now);
+                }
+            }
+        }
+        String text = change.takeover().text(NodeNames.of(tree));
+        return Optional.of(
+                new Step(
+                        entry,
+                        ChangeName.ofTakeover(rootBefore, tree.root()),
+                        tree.root().mtime(),
+                        parts(after.keySet(), before, after),
+                        sizeOf(before.values()) + sizeOf(after.values()),
+                        Optional.of(text),
+                        UnaryOperator.identity()));
+    }
+
+    private FileStep between(String path, Found before, Found after) {
+        return new FileStep(path, read(path, before), read(path, after), Optional.empty(), false);
+    }
+
+    private Version read(String path, Found found) {
+        return found.content()
+                .map(content -> versions.ofFile(path, content.toBytes()))
+                .orElseGet(() -> Version.read(path, found.state(), Optional.empty()));
+    }
+
+    private Map<String, Found> findAll() throws IOException {
+        Map<String, Found> all = new TreeMap<>();
+        for (Attributes node : tree.entries()) {
+            String path = tree.pathOf(node.inode());
+            all.put(path, find(path));
+        }
+        return all;
+    }
+
+    private Found find(String path) throws IOException {
+        Attributes node = tree.find(path);
+        if (node == null) {
+            return Found.NOTHING;
+        }
+        if (node.isDirectory()) {
+            return new Found(PathState.DIRECTORY, Optional.empty());
+        }
+        return new Found(
+                PathState.FILE,
+                FileStep.isRead(path) ? Optional.of(content(node)) : Optional.empty());
+    }
+
+    private Content content(Attributes file) throws IOException {
+        try {
+            return tree.content(file.inode());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.view.StepReader.Step;
+import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+
+/**
+ * The newest steps, which are recorded again when a later entry names their author.
+ *
+ * <p>Authors decide which steps are one change, and they reach each node at another time. So the
+ * view is rolled back to the first step that gets an author, and continues as if that had been
+ * known at once. Steps are written only by {@link #flush} or when they leave the window, so a
+ * backlog is recorded once, and without a log.
+ */
+final class StepWindow {
+    private static final int PARTS_MAX = 1 << 10;
+    private static final long BYTES_MAX = 8 << 20;
+
+    /** Bounds what a restart reads again. An idle cluster with HA takes minutes for as many. */
+    private static final long ENTRIES_MAX = 16 << 10;
+
+    private static final long NONE = Long.MAX_VALUE;
+
+    private static final class Slot {
+        private final Step step;
+        private Optional<LateAuthor> late = Optional.empty();
+
+        Slot(Step step) {
+            this.step = step;
+        }
+
+        long index() {
+            return step.entry().index();
+        }
+    }
+
+    private final RollbackLog log;
+    private final ChangeRecorder recorder;
+    private final Deque<Slot> slots = new ArrayDeque<>();
+    private int partCount;
+    private long sizeBytes;
+    private long recordedIndex; // the view has the steps up to this entry
+    private long renamedIndex = NONE; // the oldest recorded step that has got another author
+
+    /** A window for a view that has the steps up to an entry. */
+    StepWindow(DerivedDatabase database, ChangeRecorder recorder, long recordedIndex)
+            throws IOException {
+        this.log = new RollbackLog(database);
+        this.recorder = recorder;
+        this.recordedIndex = recordedIndex;
+    }
+
+    /** Adds the next step. One that the view has already only fills the window after a restart. */
+    void add(Step step) throws IOException {
+        slots.add(new Slot(step));
+        partCount += step.parts().size();
+        sizeBytes += step.sizeBytes();
+        trim(step.entry().index());
+    }
+
+    private void trim(long index) throws IOException {
+        while (partCount > PARTS_MAX
+                || sizeBytes > BYTES_MAX
+                || index - firstIndex() > ENTRIES_MAX) {
+            evict();
+        }
+    }
+
+    private void evict() throws IOException {
+        Slot oldest = slots.remove();
+        partCount -= oldest.step.parts().size();
+        sizeBytes -= oldest.step.sizeBytes();
+        if (oldest.index() >= renamedIndex) {
+            rollBack();
+        }
+        if (oldest.index() > recordedIndex) {
+            record(oldest);
+        }
+    }
+
+    /**
+     * Gives steps their author. Changes that ended before the window get it too, but are not
+     * regrouped.
+     *
+     * @param index the entry that names the author
+     */
+    void name(LateAuthor late, long index) throws IOException {
+        trim(index);
+        boolean isNews = index > recordedIndex;
+        for (Slot slot : slots) {
+            if (late.covers(
+                    slot.index(),
+                    slot.step.entry().origin(),
+                    slot.late.map(LateAuthor::by).orElse(slot.step.entry().by()))) {
+                slot.late = Optional.of(late);
+                if (isNews && slot.index() <= recordedIndex) {
+                    renamedIndex = Math.min(renamedIndex, slot.index());
+                }
+            }
+        }
+        if (isNews && late.firstIndex() < firstIndex()) {
+            recorder.rename(late, firstIndex());
+        }
+    }
+
+    /** Whether a late author may change the view. Reads only. */
+    boolean isAffectedBy(LateAuthor late) throws IOException {
+        return slots.stream()
+                        .anyMatch(
+                                slot ->
+                                        late.firstIndex() <= slot.index()
+                                                && slot.index() <= late.lastIndex())
+                || !recorder.namedBy(late, firstIndex()).isEmpty();
+    }
+
+    /** Brings the view up to date, as of the entry that was read last. */
+    void flush(long index) throws IOException {
+        trim(index);
+        rollBack();
+        for (Slot slot : slots) {
+            if (slot.index() > recordedIndex) {
+                log.begin(slot.index());
+                record(slot);
+                log.end();
+            }
+        }
+        log.forgetBefore(firstIndex());
+        recordedIndex = index;
+    }
+
+    private long firstIndex() {
+        return slots.isEmpty() ? NONE : slots.getFirst().index();
+    }
+
+    private void record(Slot slot) throws IOException {
+        recorder.record(slot.step, slot.late);
+        recordedIndex = slot.index();
+    }
+
+    private void rollBack() throws IOException {
+        if (renamedIndex != NONE) {
+            log.rollBack(renamedIndex);
+            recorder.reload();
+            recordedIndex = renamedIndex - 1;
+            renamedIndex = NONE;
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.audit.PastRevision;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.status.ViewProgress;
+import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.Polling;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the view of a running node up to date, in a thread of its own. It gives way to clients:
+ * unless a reader waits, it takes half a processor at most, and a tenth while they write much.
+ *
+ * <p>A reader that finds the file unusable deletes it. The next round then rebuilds it.
+ */
+public final class ViewKeeper implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ViewKeeper.class);
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The rest after a round that left the view as it was. A reader ends it. */
+    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * How long locks and the status of HA services stay unread unless a reader asks. Each reading
+     * changes the access time of the segment, for which ext4 writes 12 KB.
+     */
+    private static final long EPHEMERAL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long LAG_NANOS_MAX = TimeUnit.MINUTES.toNanos(30);
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+
+    /** One transaction. Shorter ones would write the same pages more often during a build. */
+    static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** New entries during a round from which on clients count as busy. */
+    private static final long BUSY_ENTRIES = 1_000;
+
+    private static final int BUSY_RESTS = 9;
+
+    /**
+     * The result of a round.
+     *
+     * @param question the newest one that was asked before the round began
+     * @param failure empty if there was none
+     */
+    private record Round(long question, long index, long storedIndex, String failure) {}
+
+    private final DataDirectory data;
+
+    private final LongSupplier appliedIndex;
+    private final LongPredicate hasLastingChangeAfter;
+
+    private final ViewUpdater updater;
+    private Optional<FileIdentity> file = Optional.empty(); // after a round that succeeded
+    private PastRevision revision; // before that round
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "view",
+                    RETRY_NANOS,
+                    this::advance,
+                    (reason, cause) ->
+                            LOG.warn("the view of the history is not kept up to date: {}", reason));
+    private final AtomicLong questions = new AtomicLong();
+    private volatile Round newest = new Round(0, 0, 0, "");
+    private volatile long currentNanos = System.nanoTime(); // when it last reached the end
+    private volatile boolean isRebuilding;
+
+    /**
+     * A keeper that is not started yet.
+     *
+     * @param appliedIndex all entries up to it are final
+     * @param hasLastingChangeAfter whether more than locks and the status of HA services has
+     *     changed after an entry
+     */
+    public ViewKeeper(
+            DataDirectory data, LongSupplier appliedIndex, LongPredicate hasLastingChangeAfter) {
+        this.data = data;
+        this.appliedIndex = appliedIndex;
+        this.hasLastingChangeAfter = hasLastingChangeAfter;
+        this.updater = new ViewUpdater(data, data.view());
+    }
+
+    public void start() {
+        task.startAfter(LOOK_NANOS);
+    }
+
+    /** The view with all that is applied now. Any thread. */
+    public HistoryView open(ProgressListener progress) throws IOException {
+        return HistoryView.of(data, this::update, progress);
+    }
+
+    /** Hurries the view on, and says how far it is after some seconds at most. Any thread. */
+    public ViewProgress update() throws UserException {
+        long last = appliedIndex.getAsLong();
+        long question = questions.incrementAndGet();
+        task.wake();
+        Round round = Polling.until(ANSWER_WITHIN, () -> newest, one -> one.question() >= question);
+        if (round.question() < question) {
+            return new ViewProgress(round.index(), ViewProgress.UNCHECKED, last);
+        }
+        if (!round.failure().isEmpty()) {
+            throw new UserException(round.failure());
+        }
+        return new ViewProgress(round.index(), round.storedIndex(), last);
+    }
+
+    /** Why the view does not follow the journal; empty if it does. Any thread. */
+    public String trouble() {
+        if (isRebuilding && task.trouble().isEmpty()) {
+            return "its file was damaged or deleted, and is being rebuilt from the journal";
+        }
+        long lagNanos = System.nanoTime() - currentNanos;
+        if (!task.trouble().isEmpty() || lagNanos < LAG_NANOS_MAX) {
+            return task.trouble();
+        }
+        return "it has been behind for %d minutes, now by %d entries; the node is too busy"
+                .formatted(
+                        TimeUnit.NANOSECONDS.toMinutes(lagNanos),
+                        appliedIndex.getAsLong() - newest.index());
+    }
+
+    /** Does what is due, in the calling thread; for a keeper that is not started. */
+    void attempt() {
+        task.attempt();
+    }
+
+    private long advance() throws IOException {
+        long question = questions.get();
+        boolean isAwaited = question > newest.question();
+        long storedBefore = newest.storedIndex();
+        long last = appliedIndex.getAsLong();
+        long startNanos = System.nanoTime();
+        ViewProgress progress;
+        try {
+            boolean isRedacted = isRedactedSinceLastRound();
+            if (!isRedacted) { // a redaction deletes the file on purpose
+                noticeLoss();
+            }
+            if (!isAwaited && !isRedacted && mayWait()) {
+                return QUIET_NANOS;
+            }
+            try {
+                progress = runRound(last);
+            } catch (IOException | RuntimeException outdated) {
+                // Retention or a snapshot has taken away what was open, or the file was damaged.
+                LOG.debug("the view is opened again", outdated);
+                progress = runRound(last);
+            }
+        } catch (IOException | RuntimeException e) {
+            newest = new Round(question, 0, 0, FailureText.of(e));
+            throw e;
+        }
+        newest = new Round(question, progress.index(), progress.storedIndex(), "");
+        long workedNanos = System.nanoTime() - startNanos;
+        boolean isBusy = appliedIndex.getAsLong() - last > BUSY_ENTRIES;
+        long restNanos = workedNanos * (isBusy ? BUSY_RESTS : 1);
+        if (progress.index() < last) {
+            return isAwaited ? 0 : restNanos;
+        }
+        currentNanos = System.nanoTime();
+        isRebuilding = false;
+        boolean isQuiet = newest.storedIndex() == storedBefore;
+        return Math.max(isQuiet ? QUIET_NANOS : LOOK_NANOS, restNanos);
+    }
+
+    private boolean mayWait() {
+        return newest.failure().isEmpty()
+                && !isRebuilding
+                && System.nanoTime() - currentNanos < EPHEMERAL_NANOS
+                && !hasLastingChangeAfter.test(newest.index());
+    }
+
+    private boolean isRedactedSinceLastRound() throws IOException {
+        return file.isPresent() && RedactedEntries.of(data).count() != revision.redactionCount();
+    }
+
+    private void noticeLoss() {
+        if (file.isPresent() && !file.get().isInPlace()) {
+            LOG.warn("{} was damaged or deleted; it is rebuilt from the journal", data.view());
+            file = Optional.empty();
+            isRebuilding = true;
+        }
+    }
+
+    /** The journal is open only during a round, and never keeps retention from its segments. */
+    private ViewProgress runRound(long last) throws IOException {
+        PastRevision present = PastRevision.of(data);
+        if (file.isEmpty() || updater.position() != last || !present.equals(revision)) {
+            file = Optional.empty();
+            long startNanos = System.nanoTime();
+            try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+                journal.unlock();
+                updater.place()
+                        .ifPresent(place -> journal.searchEndFrom(updater.position(), place));
+                updater.advance(
+                        journal.snapshot(last),
+                        journal.id(),
+                        () -> task.isStopped() || System.nanoTime() - startNanos > ROUND_NANOS);
+            }
+            file = Optional.of(FileIdentity.of(data.view()));
+            revision = present;
+        }
+        return new ViewProgress(updater.position(), updater.storedPosition(), last);
+    }
+
+    @Override
+    public void close() {
+        if (!task.stop()) {
+            return; // the thread still owns the updater
+        }
+        try (updater) {
+            updater.store();
+        } catch (IOException e) {
+            LOG.debug("the position of the view was not stored", e);
+        }
+    }
+}

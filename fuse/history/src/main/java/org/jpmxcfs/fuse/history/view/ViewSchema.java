@@ -1,0 +1,116 @@
+package org.jpmxcfs.fuse.history.view;
+
+import java.io.IOException;
+import java.util.List;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+
+/** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
+final class ViewSchema {
+    /** Raise it with each change of the tables, or of what the same journal puts into them. */
+    static final int FORMAT = 9;
+
+    /** The end of a fact that still holds, or of a guest that still exists. */
+    static final long OPEN = Long.MAX_VALUE;
+
+    /** The setting that says only that its object, or section, exists. */
+    static final String EXISTS = "";
+
+    private static final String TABLES =
+            """
+            -- One row. The view has all entries up to position; later ones may have changed nothing.
+            CREATE TABLE state (
+                journal TEXT, redactions INTEGER, base INTEGER, position INTEGER, tree TEXT);
+            CREATE TABLE nodes (id INTEGER PRIMARY KEY, name TEXT);
+            CREATE TABLE authors (
+                id INTEGER PRIMARY KEY, uid INTEGER, login_uid INTEGER, program TEXT, api_user TEXT,
+                UNIQUE (api_user, program, uid, login_uid));
+            CREATE TABLE paths (id INTEGER PRIMARY KEY, path TEXT UNIQUE);
+            CREATE TABLE keys (id INTEGER PRIMARY KEY, section TEXT, name TEXT, UNIQUE (name, section));
+            -- Each value once, with its secret masked. A long one has parts, and no text; see Texts.
+            CREATE TABLE texts (id INTEGER PRIMARY KEY, hash INTEGER, text TEXT, parts TEXT);
+            CREATE INDEX texts_by_hash ON texts (hash);
+
+            -- The id of a change is its first entry, and its number the last one so far. Of a request
+            -- to the API that is no task there is only a RequestId, because it has values.
+            CREATE TABLE change_log (
+                id INTEGER PRIMARY KEY, number INTEGER, time_millis INTEGER, origin INTEGER,
+                author INTEGER, pid INTEGER, task TEXT, request INTEGER, takeover TEXT,
+                seconds INTEGER);
+            CREATE INDEX changes_by_number ON change_log (number);
+            CREATE INDEX changes_by_time ON change_log (time_millis, number);
+            -- A change has the name of its first step, and is found by that of any step.
+            CREATE TABLE steps (entry INTEGER PRIMARY KEY, change INTEGER, name INTEGER);
+            CREATE INDEX steps_by_name ON steps (name);
+
+            -- No other change touches a path between its first and last entry.
+            CREATE TABLE files (
+                change INTEGER, path INTEGER, first INTEGER, last INTEGER, was INTEGER, now INTEGER,
+                source INTEGER, guest INTEGER, guest_name TEXT, has_other_lines INTEGER,
+                is_opaque INTEGER, PRIMARY KEY (change, path)) WITHOUT ROWID;
+            CREATE INDEX files_by_path ON files (path);
+            CREATE INDEX files_by_guest ON files (guest) WHERE guest != 0;
+
+            -- A row for each life of a guest, and one for each other name that an object ever had.
+            -- A file with entries is one object of the kind "file", which only changes show.
+            CREATE TABLE objects (
+                id INTEGER PRIMARY KEY, kind TEXT, name TEXT, path TEXT, guest_name TEXT,
+                since INTEGER, until INTEGER, is_destroyed INTEGER, moved_away_millis INTEGER);
+            CREATE INDEX objects_by_name ON objects (name);
+            CREATE INDEX objects_by_path ON objects (path);
+
+            -- A setting has a value after the entries from since to before until. The change that set
+            -- it is 0 if it is unknown.
+            CREATE TABLE facts (
+                object INTEGER, key INTEGER, until INTEGER, since INTEGER, value INTEGER,
+                set_by INTEGER, PRIMARY KEY (object, key, until)) WITHOUT ROWID;
+            CREATE INDEX facts_by_value ON facts (value);
+
+            -- What a change did to a setting, all steps taken together. A value is 0 where there was
+            -- none. Equal values are a secret that has changed.
+            CREATE TABLE edits (
+                change INTEGER, object INTEGER, key INTEGER, old INTEGER, new INTEGER,
+                old_set_by INTEGER, PRIMARY KEY (change, object, key)) WITHOUT ROWID;
+            CREATE INDEX edits_by_key ON edits (key);
+            """;
+
+    private static final List<String> UP_TO_BASE =
+            List.of(
+                    "DELETE FROM change_log WHERE id <= ?1",
+                    "DELETE FROM steps WHERE change <= ?1",
+                    "DELETE FROM files WHERE change <= ?1",
+                    "DELETE FROM edits WHERE change <= ?1",
+                    "DELETE FROM facts WHERE until <= ?1",
+                    "UPDATE state SET base = ?1");
+
+    private static final List<String> UNUSED =
+            List.of(
+                    "DELETE FROM objects WHERE id NOT IN (SELECT object FROM facts)",
+                    Texts.DELETE_UNUSED,
+                    "DELETE FROM keys WHERE id NOT IN (SELECT key FROM facts)",
+                    "DELETE FROM authors WHERE id NOT IN (SELECT author FROM change_log)",
+                    "DELETE FROM paths WHERE id NOT IN (SELECT path FROM files)");
+
+    private ViewSchema() {}
+
+    static void create(DerivedDatabase database) throws IOException {
+        for (String statement : TABLES.split(";\n", 0)) {
+            database.runOnce(statement);
+        }
+        new RollbackLog(database).create();
+        database.runOnce("PRAGMA user_version=" + FORMAT);
+    }
+
+    static boolean isIn(DerivedDatabase database) throws IOException {
+        return database.number("PRAGMA user_version") == FORMAT;
+    }
+
+    /** Deletes what the journal no longer has: all that was over after its base. */
+    static void dropUpTo(DerivedDatabase database, long base) throws IOException {
+        for (String statement : UP_TO_BASE) {
+            database.run(statement, base);
+        }
+        for (String statement : UNUSED) {
+            database.run(statement);
+        }
+    }
+}

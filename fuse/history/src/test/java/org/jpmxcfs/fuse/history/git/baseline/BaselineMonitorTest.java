@@ -1,0 +1,42 @@
+package org.jpmxcfs.fuse.history.git.baseline;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.testing.Until;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BaselineMonitorTest {
+    @TempDir Path root;
+
+    @Test
+    void shouldNameTheFilesThatDifferOnceTheyAreCompared() throws Exception {
+        // given
+        Path directory = Files.createDirectory(root.resolve("intended"));
+        Files.writeString(directory.resolve("storage.cfg"), "intended");
+        try (StoredNode node = StoredNode.open(root.resolve("data"));
+                BaselineMonitor monitor = new BaselineMonitor(directory, node::files)) {
+            node.write("storage.cfg", "other");
+
+            // when / then
+            Until.holds("it is compared", () -> monitor.status().differing() != null);
+            assertEquals(List.of("storage.cfg"), monitor.status().differing());
+        }
+    }
+
+    @Test
+    void shouldSayWhyTheDirectoryCannotBeRead() throws Exception {
+        try (StoredNode node = StoredNode.open(root.resolve("data"));
+                BaselineMonitor monitor =
+                        new BaselineMonitor(root.resolve("missing"), node::files)) {
+            Until.holds("it has tried", () -> !monitor.status().trouble().isEmpty());
+            String trouble = monitor.status().trouble();
+            assertTrue(trouble.contains("missing: no directory there"), trouble);
+        }
+    }
+}

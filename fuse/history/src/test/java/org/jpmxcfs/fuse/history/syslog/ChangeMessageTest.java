@@ -1,0 +1,195 @@
+package org.jpmxcfs.fuse.history.syslog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.materializer.history.NodeNames;
+import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChangeMessageTest {
+    private static final Author ALICE =
+            new Author(4_294_967, Author.NO_LOGIN, 77, "pvedaemon")
+                    .workingFor("alice@pve", "update VM 100: -name \"a]\"");
+
+    @TempDir private Path directory;
+    private StoredNode node;
+    private NodeNames nodes;
+
+    @BeforeEach
+    void open() throws IOException {
+        node = StoredNode.open(directory);
+        nodes = NodeNames.of(node.materializer.tree());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    @Test
+    void shouldHaveTheFormOfRfc5424() {
+        String message = message("a.conf", false);
+
+        assertEquals(
+                "<85>1 1970-01-01T00:00:01.234Z node1 jpmxcfs 12 change [change@32473 index=\"9\""
+                        + " timeMillis=\"1234\" node=\"0\" nodeName=\"0\" kind=\"write\""
+                        + " path=\"a.conf\" uid=\"4294967\" user=\"alice@pve\""
+                        + " program=\"pvedaemon\" pid=\"77\" apiUser=\"alice@pve\""
+                        + " apiRequest=\"update VM 100: -name \\\"a\\]\\\"\" bytesBefore=\"5\""
+                        + " bytesAfter=\"6\"] file a.conf: changed by alice@pve",
+                message);
+    }
+
+    @Test
+    void shouldBeginForTheJournalAsSyslogDoes() {
+        String message = message("a.conf", true);
+
+        assertTrue(message.startsWith("<85>jpmxcfs[12]: [change@32473 index=\"9\" "), message);
+    }
+
+    @Test
+    void shouldStayOneMessageWhateverANameContains() {
+        String message = message("a\n<0>b\"]\\ x=\"y", false);
+
+        assertTrue(message.contains(" path=\"a\\\\n<0>b\\\"\\]\\\\ x=\\\"y\" "), message);
+        assertEquals(1, message.lines().count());
+    }
+
+    @Test
+    void shouldNameAllFilesOfADestructionInOneMessage(@TempDir Path data) throws IOException {
+        String guest = ClusterStory.vm("node1", 103);
+        try (ClusterStory story = new ClusterStory(data)) {
+            story.save(guest, "name: db\n").save("firewall/103.fw", "[OPTIONS]\nenable: 1\n");
+            story.later(story.task("alice@pve", "qmdestroy 103"))
+                    .save(guest, "lock: destroyed\n")
+                    .delete("firewall/103.fw")
+                    .delete(guest);
+
+            List<String> messages = messagesOfNewest(story);
+
+            assertEquals(1, messages.size());
+            String pattern =
+                    """
+                    .* kind="delete" path="%s" .* apiRequest="qmdestroy 103" .* bytesBefore="9" changeName="khxwdfwg"]\
+                    \\[file2@32473 kind="delete" path="firewall/103.fw" bytesBefore="20"] \
+                    vm 103 db: destroyed, with firewall by alice@pve""";
+            assertTrue(messages.get(0).matches(pattern.formatted(guest)), messages::toString);
+        }
+    }
+
+    @Test
+    void shouldHideFreeTextInTheRequest(@TempDir Path data) throws IOException {
+        try (ClusterStory story = new ClusterStory(data)) {
+            story.by(ClusterStory.worker("alice@pve", "update VM 103: -description hunter2"))
+                    .save(ClusterStory.vm("node1", 103), "#hunter2\n");
+
+            String message = messagesOfNewest(story).get(0);
+
+            assertTrue(message.contains("\"update VM 103: -description **********\""), message);
+        }
+    }
+
+    @Test
+    void shouldLeaveOutNoFileOfALargeChange(@TempDir Path data) throws IOException {
+        try (ClusterStory story = new ClusterStory(data)) {
+            story.by(story.task("alice@pve", "job 1"));
+            for (int i = 0; i < 20; i++) {
+                story.save("note" + i, "text");
+            }
+
+            List<String> messages = messagesOfNewest(story);
+
+            assertEquals(3, messages.size());
+            assertEquals(
+                    20,
+                    Pattern.compile(" path=\"note")
+                            .matcher(String.join("", messages))
+                            .results()
+                            .count());
+        }
+    }
+
+    @Test
+    void shouldKeepTheFieldsOfAnEditorsSaveAMoveAndATransfer(@TempDir Path data)
+            throws IOException {
+        try (ClusterStory story = new ClusterStory(data)) {
+            story.save("a", "12345").later(ClusterStory.VIM).rewrite("a", "123");
+            assertFields(story, "kind=\"write\" path=\"a\"", "bytesBefore=\"5\" bytesAfter=\"3\"");
+
+            story.later(ClusterStory.worker("alice@pve", "PUT /move")).move("a", "b");
+            assertFields(story, "kind=\"rename\" path=\"a\"", "apiRequest=\"PUT /move\" to=\"b\"");
+
+            story.cutOff().save("b", "1").takeOver();
+            assertFields(story, "kind=\"takeover\"", "source=\"node\" sourceNode=\"2\"");
+        }
+    }
+
+    private static void assertFields(ClusterStory story, String first, String second)
+            throws IOException {
+        String message = messagesOfNewest(story).get(0);
+        assertTrue(message.contains(first) && message.contains(second), message);
+    }
+
+    private static List<String> messagesOfNewest(ClusterStory story) throws IOException {
+        return HistoryService.ofCommand(story.data, Optional::empty)
+                .read(
+                        ProgressListener.NONE,
+                        history -> {
+                            Change change =
+                                    history.newestChanges(
+                                                    ChangeQuery.of(
+                                                            Subject.OfPath.EVERYTHING,
+                                                            ChangeFilter.ALL),
+                                                    1)
+                                            .get(0);
+                            return history.readSteps(
+                                    steps ->
+                                            new ChangeMessage("node1", 12, false)
+                                                    .of(change, steps));
+                        });
+    }
+
+    private String message(String path, boolean isForJournal) {
+        ChangeHead head =
+                new ChangeHead(
+                        9,
+                        Optional.empty(),
+                        9,
+                        1_234,
+                        0,
+                        "0",
+                        ALICE,
+                        Optional.empty(),
+                        Optional.empty());
+        Optional<String> place = Optional.of(path);
+        ChangedFile file =
+                new ChangedFile(place, place, 8, 9, false, Optional.empty(), List.of(), true);
+        return new ChangeMessage("node1", 12, isForJournal)
+                .of(new Change(head, List.of(file)), List.of(change(path)), nodes);
+    }
+
+    private static PathChange change(String path) {
+        return new PathChange(
+                9, 9, 0, 1_234, ALICE, PathChange.Kind.WRITE, path, null, false, 5, 6, null);
+    }
+}

@@ -1,0 +1,284 @@
+package org.jpmxcfs.fuse.history.syslog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.Subscription;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChangeReporterTest {
+    private static final Pattern PATH = Pattern.compile(" path=\"([^\"]*)\"");
+    private static final String MEMBERS =
+            "nodelist {\nnode {\nname: node1\nnodeid: 1\n}\nnode {\nname: node2\nnodeid: 2\n}\n}\n";
+
+    @TempDir private Path directory;
+    private Path socket;
+    private StoredNode node;
+    private HistoryService.Resident history;
+    private ChangeReporter reporter;
+    private boolean isForAllNodes;
+
+    @BeforeEach
+    void open() throws IOException {
+        socket = directory.resolve("log");
+        node = StoredNode.open(directory.resolve("data"));
+        node.makeDirectory("before");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        stop();
+        node.close();
+    }
+
+    @Test
+    void shouldReportEachChangeOnceWhateverStops() throws IOException {
+        start();
+        try (LogServer server = LogServer.at(socket)) {
+            node.makeDirectory("served");
+            awaitPaths(server, "served");
+
+            stop();
+            node.makeDirectory("without-reporter");
+            start();
+            awaitPaths(server, "served", "without-reporter");
+        }
+        node.makeDirectory("without-server");
+        stop();
+        start();
+        node.makeDirectory("also-without");
+        Until.holds("in trouble", () -> !reporter.status().trouble().isEmpty());
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "without-server", "also-without");
+            Until.holds("well", () -> reporter.status().trouble().isEmpty());
+            Until.holds("all sent", () -> reporter.status().index() == node.lastIndex());
+        }
+    }
+
+    @Test
+    void shouldReportWhatCameBeforeItStops() throws IOException {
+        try (LogServer server = LogServer.at(socket)) {
+            start();
+            node.makeDirectory("first");
+            awaitPaths(server, "first");
+            node.makeDirectory("last");
+            stop();
+            awaitPaths(server, "first", "last");
+        }
+    }
+
+    @Test
+    void shouldReportASaveOnceAndNoStatesOfServices() throws IOException {
+        // given
+        start();
+
+        // when
+        node.makeDirectory("ha");
+        node.write("ha/manager_status", "{}");
+        node.write("storage.cfg", "dir: a\n");
+        node.write("storage.cfg", "dir: b\n");
+        node.write("ha/manager_status", "{ }");
+
+        // then
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "ha", "storage.cfg");
+        }
+    }
+
+    @Test
+    void shouldTellSettingsAndMaskSecrets() throws IOException {
+        // given
+        node.write("storage.cfg", "cifs: nas\n\tpassword hunter2\n\tlogin hunter4\n\tshare a\n");
+        start();
+
+        // when
+        node.write("user.cfg", "pool:lab::::\n");
+        node.write("storage.cfg", "cifs: nas\n\tpassword hunter3\n\tlogin hunter5\n\tshare b\n");
+
+        // then
+        try (LogServer server = LogServer.at(socket)) {
+            Until.holds("both are sent", () -> count(server) == 2);
+            String all = String.join("\n", server.messages());
+            assertTrue(all.contains("] pool lab: created"), all);
+            assertTrue(all.contains("] storage nas: "), all);
+            assertFalse(all.contains("hunter"), all);
+        }
+    }
+
+    @Test
+    void shouldLeaveChangesOfOtherNodesToThem() throws IOException {
+        // given
+        node.write("corosync.conf", MEMBERS);
+        start();
+
+        // when
+        apply(2, Location.of("by-another"));
+        apply(1, Location.of("by-this-one"));
+        apply(3, Location.of("by-an-unknown-one"));
+
+        // then
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "by-this-one", "by-an-unknown-one");
+        }
+    }
+
+    @Test
+    void shouldReportChangesOfNodesThatDoNotReportThemselves() throws IOException {
+        // given
+        isForAllNodes = true;
+        node.write("corosync.conf", MEMBERS);
+        start();
+
+        // when
+        apply(2, Location.of("by-another"));
+        apply(1, Location.of("by-this-one"));
+
+        // then
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "by-another", "by-this-one");
+        }
+    }
+
+    @Test
+    void shouldSayWhichEntriesTheJournalHasLost() throws IOException {
+        // given
+        start();
+        stop();
+        long sent = node.lastIndex();
+        node.makeDirectory("lost");
+        long lost = node.materializer.copyTo(node.data().base());
+
+        // when
+        start();
+        node.makeDirectory("held");
+
+        // then
+        try (LogServer server = LogServer.at(socket)) {
+            Until.holds(() -> "two messages " + server.messages(), () -> count(server) == 2);
+            String gap = server.messages().get(0);
+            String fields = "[gap@32473 firstIndex=\"%d\" lastIndex=\"%d\"]";
+            assertTrue(gap.contains(fields.formatted(sent + 1, lost)), gap);
+            assertEquals(List.of("held"), paths(server).subList(1, 2));
+        }
+    }
+
+    @Test
+    void shouldShortenAPathThatIsTooLongForAMessage() throws IOException {
+        // given a directory whose path has 150 KB
+        String name = "d".repeat(250);
+        long inode = 0;
+        for (int i = 0; i < 600; i++) {
+            Location next = new Location(inode, name);
+            apply(0, next);
+            inode = node.materializer.tree().find(next).inode();
+        }
+        start();
+
+        // when
+        apply(0, new Location(inode, "deep"));
+        apply(0, Location.of("later"));
+
+        // then
+        try (LogServer server = LogServer.at(socket)) {
+            Until.holds(() -> "two messages " + server.messages(), () -> count(server) == 2);
+            assertTrue(server.messages().get(0).contains("ddd...\""), server.messages()::toString);
+            assertEquals("later", paths(server).get(1));
+        }
+    }
+
+    @Test
+    void shouldBeginWithNewChangesIfItsFileIsDamaged() throws IOException {
+        Files.writeString(node.data().syslogPosition(), "\0\0\0");
+        start();
+        node.makeDirectory("after");
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "after");
+        }
+    }
+
+    @Test
+    void shouldContinueFromTheFileOfTheLastRelease() throws IOException {
+        String released = "%s                   1\n".formatted(node.journal.id());
+        Files.writeString(node.data().syslogPosition(), released);
+        node.makeDirectory("unsent");
+
+        start();
+
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "unsent");
+        }
+    }
+
+    @Test
+    void shouldKeepHeldChangesOverARestart() throws IOException {
+        Subscription.Position position = new Subscription.Position(1, List.of(1L));
+
+        new SentPosition(node.data(), 0).advance(position);
+
+        assertEquals(position, new SentPosition(node.data(), 0).get());
+    }
+
+    private void start() throws IOException {
+        LongSupplier applied = () -> node.materializer.tree().appliedIndex();
+        history = HistoryService.resident(node.data(), applied, index -> true);
+        history.start();
+        reporter =
+                new ChangeReporter(
+                        "node1", isForAllNodes, socket, history, applied, applied.getAsLong());
+        reporter.start();
+    }
+
+    private void stop() throws IOException {
+        if (reporter != null) {
+            reporter.close();
+            history.close();
+            reporter = null;
+        }
+    }
+
+    /** Applies a change that a node of the cluster has made. */
+    private void apply(int origin, Location at) throws IOException {
+        Mutation made = new Mutation.MakeDirectory(at);
+        Entry entry = new Entry(node.lastIndex() + 1, 0, origin, 0, 1_000, made);
+        node.journal.append(entry);
+        assertTrue(node.materializer.apply(entry).isDone());
+    }
+
+    private static void awaitPaths(LogServer server, String... expected) {
+        Until.holds(
+                () -> List.of(expected) + " in " + server.messages(),
+                () -> count(server) >= expected.length);
+        assertEquals(List.of(expected), paths(server));
+    }
+
+    private static int count(LogServer server) {
+        return server.messages().size();
+    }
+
+    private static List<String> paths(LogServer server) {
+        return server.messages().stream()
+                .map(
+                        message -> {
+                            Matcher path = PATH.matcher(message);
+                            return path.find() ? path.group(1) : "";
+                        })
+                .toList();
+    }
+}

@@ -1,0 +1,103 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.toSet;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.undo.ModelAdministrator.Operation;
+import org.jpmxcfs.fuse.history.undo.ModelCluster.Fact;
+
+/**
+ * The operations on a model by the numbers of their changes, and what an undo of each must give.
+ */
+final class ModelHistory {
+    private record Step(Operation operation, Map<Fact, String> before, Map<Fact, String> after) {
+        Optional<String> valueBefore(Fact fact) {
+            return Optional.ofNullable(before.get(fact));
+        }
+
+        Optional<String> valueAfter(Fact fact) {
+            return Optional.ofNullable(after.get(fact));
+        }
+
+        boolean changes(Fact fact) {
+            return !valueBefore(fact).equals(valueAfter(fact));
+        }
+    }
+
+    private final ModelCluster model = new ModelCluster();
+    private final SortedMap<Long, Step> steps = new TreeMap<>();
+    private final StringBuilder story = new StringBuilder();
+
+    void add(long number, Operation operation) {
+        Map<Fact, String> before = model.facts();
+        List<String> oldLines = model.lines(before);
+        operation.effect().accept(model);
+        steps.put(number, new Step(operation, before, model.facts()));
+        List<String> newLines = model.lines(model.facts());
+        story.append(
+                "%d %s: %s -> %s%n"
+                        .formatted(
+                                number,
+                                operation.task(),
+                                oldLines.stream().filter(not(newLines::contains)).toList(),
+                                newLines.stream().filter(not(oldLines::contains)).toList()));
+    }
+
+    Set<Long> numbers() {
+        return steps.keySet();
+    }
+
+    /**
+     * The facts of the same history without one change. Later edits that reverse each other count
+     * as not made, so they do not keep the value of the omitted change.
+     */
+    Map<Fact, String> factsWithout(long omitted) {
+        ModelCluster replay = new ModelCluster();
+        steps.headMap(omitted).values().forEach(step -> step.operation.effect().accept(replay));
+        Step made = steps.get(omitted);
+        made.operation.ifUndone().accept(replay);
+        Step undone = new Step(made.operation, replay.facts(), made.after);
+        steps.tailMap(omitted + 1).values().forEach(step -> step.operation.effect().accept(replay));
+        Map<Fact, String> facts = replay.facts();
+        Set<String> owners = facts.keySet().stream().map(Fact::owner).collect(toSet());
+        Stream.concat(undone.before.keySet().stream(), undone.after.keySet().stream())
+                .filter(fact -> owners.contains(fact.owner()) && undone.changes(fact))
+                .filter(fact -> isEditedBack(fact, omitted))
+                .forEach(fact -> facts.compute(fact, (same, replayed) -> undone.before.get(fact)));
+        return facts;
+    }
+
+    /** Whether a fact has later changes, and an edit has exactly reversed each of them. */
+    private boolean isEditedBack(Fact fact, long since) {
+        List<Step> later =
+                steps.tailMap(since + 1).values().stream()
+                        .filter(step -> step.changes(fact))
+                        .toList();
+        Deque<Step> standing = new ArrayDeque<>();
+        for (Step step : later) {
+            if (!standing.isEmpty()
+                    && !step.operation.task().equals("qmrollback")
+                    && standing.element().valueBefore(fact).equals(step.valueAfter(fact))) {
+                standing.pop();
+            } else {
+                standing.push(step);
+            }
+        }
+        return !later.isEmpty() && standing.isEmpty();
+    }
+
+    /** A line for each change, with its task and the facts that it changed. */
+    @Override
+    public String toString() {
+        return story.toString();
+    }
+}

@@ -1,0 +1,212 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The undo of all changes of a token, as after a run of Terraform. */
+class SelectionUndoTest {
+    private static final String TOKEN = "ci@pve!tf";
+    private static final String GUEST = "nodes/a/qemu-server/103.conf";
+    private static final String DISK = "nas:103/vm-103-disk-0.raw";
+    private static final String RESIZED = "cores: 4\nscsi0: " + DISK + ",size=8G\n";
+    private static final String STORAGES = "nfs: nas\n\tcontent images\n";
+    private static final String USERS = "user:ben@pve:1:0::::::\n";
+    private static final ChangeFilter OF_TOKEN =
+            new ChangeFilter(Optional.empty(), Optional.empty(), Optional.of(TOKEN), path -> true);
+
+    private UndoBench bench;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        bench = new UndoBench(directory);
+        bench.save("storage.cfg", STORAGES);
+        bench.save("user.cfg", USERS);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        bench.close();
+    }
+
+    @Test
+    void shouldRemoveAResizedCloneAsAWholeAndNameItsDisks() throws IOException {
+        Map<String, String> before = bench.tree();
+        provision();
+        bench.answerByApi("{\"status\":\"stopped\"}");
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertEquals(List.of(), plan.skipped());
+        assertEquals(5, plan.changes().size());
+        assertContains(DISK, plan.notes().toString());
+        assertEquals(before.get("user.cfg"), wanted(plan, "user.cfg"));
+        assertEquals("(missing)", wanted(plan, GUEST));
+        assertEquals("(missing)", wanted(plan, "firewall/103.fw"));
+    }
+
+    @Test
+    void shouldHaveNothingLeftToDoAfterwards() throws IOException {
+        Map<String, String> before = bench.tree();
+        provision();
+
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertEquals(before, bench.tree());
+        assertTrue(again.isEmpty());
+        assertEquals(List.of(), again.skipped());
+    }
+
+    @Test
+    void shouldLeaveARunningCloneItsFirewallAndPermissions() throws IOException {
+        provision();
+        bench.answerByApi("{\"status\":\"running\"}");
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertTrue(plan.isEmpty());
+        assertEquals(5, plan.skipped().size());
+        assertContains("vm 103 is running", plan.skipped().get(4).reason());
+    }
+
+    @Test
+    void shouldKeepACloneThatSomebodyElseHasChanged() throws IOException {
+        provision();
+        bench.save("ben@pve", GUEST, RESIZED + "name: kept\n");
+
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+
+        assertContains("name: kept", bench.text(GUEST));
+    }
+
+    @Test
+    void shouldKeepACloneThatSomebodyElseHasPutUnderHaUnlessForced() throws IOException {
+        provision();
+        bench.save("ben@pve", "ha/resources.cfg", "vm: 103\n\tstate stopped\n");
+        bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan forced = bench.plan(true, undo -> undo.ofAll(OF_TOKEN));
+
+        assertEquals(
+                List.of("datacenter.cfg"),
+                plan.files().actions().stream().map(RestorationPlan.Action::path).toList());
+        assertContains("ha/resources.cfg", plan.skipped().get(4).reason());
+        assertEquals(List.of(), plan.findings());
+        assertEquals("(missing)", wanted(forced, GUEST));
+        assertFalse(forced.findings().isEmpty());
+    }
+
+    @Test
+    void shouldLeaveOutARevokedToken() throws IOException {
+        bench.save("priv/token.cfg", "ben@pve!leak made-up\n");
+        bench.save(TOKEN, "priv/token.cfg", "");
+        bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
+
+        UndoReport report = bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+
+        assertEquals(List.of("datacenter.cfg"), report.written());
+        assertContains("token ben@pve!leak", report.skipped().get(0).reason());
+    }
+
+    @Test
+    void shouldLeaveOutARemovedRealmWithItsKey() throws IOException {
+        bench.save("domains.cfg", "openid: sso\n\tclient-key made-up\n");
+        bench.save(TOKEN, "domains.cfg", "");
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertTrue(plan.isEmpty());
+        assertContains(
+                "realm sso: its earlier secret in client-key", plan.skipped().get(0).reason());
+    }
+
+    @Test
+    void shouldBringBackADestroyedGuestWithItsLastPasswordAndNameIt() throws IOException {
+        bench.save(GUEST, "cipassword: made-up-1\n");
+        long replaced = bench.save(TOKEN, GUEST, "cipassword: made-up-2\n");
+        bench.task(TOKEN, "qmdestroy 103", files -> files.delete(GUEST));
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertEquals("cipassword: made-up-2\n", wanted(plan, GUEST));
+        assertEquals(List.of("vm 103: its earlier secret in cipassword comes back"), plan.notes());
+        assertEquals(
+                List.of(replaced),
+                plan.skipped().stream().map(skipped -> skipped.change().number()).toList());
+    }
+
+    @Test
+    void shouldNotCallAValueUndoneWhileItsUndoIsPending() throws IOException {
+        bench.save(GUEST, "cores: 1\n");
+        long first = bench.save(TOKEN, GUEST, "cores: 2\n");
+        long last = bench.save(TOKEN, GUEST, "cores: 3\n");
+        String request = new UndoRange(first, last, Optional.empty()).request();
+        bench.save(
+                new Author(0, Author.NO_LOGIN, 7, "jpmxcfs", "root", request),
+                GUEST,
+                "cores: 3\n\n[PENDING]\ncores: 1\n");
+        String reason =
+                "cores of vm 103 is still in effect; another value is pending until the guest restarts";
+
+        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertContains(reason, bench.refusal(last));
+        assertEquals(
+                List.of(reason), again.skipped().stream().map(UndoPlan.Skipped::reason).toList());
+    }
+
+    @Test
+    void shouldHaveNothingLeftToDoIfTheFirstValueWasAlsoALaterOne() throws IOException {
+        bench.save(GUEST, "cores: 1\n");
+        for (int cores : List.of(2, 1, 3)) {
+            bench.save(TOKEN, GUEST, "cores: " + cores + "\n");
+        }
+
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertEquals("cores: 1\n", bench.text(GUEST));
+        assertTrue(again.isEmpty());
+        assertEquals(List.of(), again.skipped());
+    }
+
+    private void provision() throws IOException {
+        task("qmclone 100", "cores: 1\nscsi0: " + DISK + ",size=1G\n");
+        task("resize 103", "cores: 1\nscsi0: " + DISK + ",size=8G\n");
+        task("qmconfig 103", RESIZED);
+        bench.save(TOKEN, "firewall/103.fw", "[OPTIONS]\nenable: 1\n");
+        bench.save(TOKEN, "user.cfg", USERS + "acl:1:/vms/103:ben@pve:PVEVMUser:\n");
+    }
+
+    private void task(String task, String configuration) throws IOException {
+        bench.task(TOKEN, task, files -> files.replace(GUEST, Names.toBytes(configuration)));
+    }
+
+    private static String wanted(UndoPlan plan, String path) {
+        return plan.files().actions().stream()
+                .filter(action -> action.path().equals(path))
+                .findFirst()
+                .orElseThrow()
+                .wanted()
+                .map(Names::ofBytes)
+                .orElse("(missing)");
+    }
+}

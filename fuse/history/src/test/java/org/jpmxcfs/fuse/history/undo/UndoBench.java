@@ -1,0 +1,213 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.ProgressListener;
+
+/** A node on which users of Proxmox's API make changes, and on which root undoes them. */
+final class UndoBench implements AutoCloseable {
+    /** What one process does to the files. */
+    @FunctionalInterface
+    interface Work {
+        void on(SharedFiles files) throws IOException;
+    }
+
+    /** A question to the planner. */
+    @FunctionalInterface
+    interface Planning {
+        UndoPlan with(UndoPlanner undo) throws IOException;
+    }
+
+    private final StoredNode node;
+    private final Path pvesh;
+    private Optional<ProxmoxApi> api = Optional.empty();
+    private int pid = 1_000;
+
+    UndoBench(Path directory) throws IOException {
+        node = StoredNode.open(directory);
+        pvesh = directory.resolve("pvesh");
+        for (String name : List.of("a", "b")) {
+            files().makeDirectoriesAbove("nodes/" + name + "/qemu-server/x");
+        }
+        for (String name : List.of("firewall", "ha", TreePaths.LOCKS)) {
+            files().makeDirectoriesAbove(name + "/x");
+        }
+    }
+
+    SharedFiles files() {
+        return node.files();
+    }
+
+    /** Runs a task of a user, and returns the number of its change. */
+    long task(String user, String task, Work work) throws IOException {
+        work.on(node.filesBy(new Author(0, Author.NO_LOGIN, ++pid, "task UPID:a:000", user, task)));
+        return node.lastIndex();
+    }
+
+    long save(String path, String text) throws IOException {
+        return save("anna@pve", path, text);
+    }
+
+    long save(String user, String path, String text) throws IOException {
+        return task(user, "edit", files -> files.replace(path, Names.toBytes(text)));
+    }
+
+    long save(Author by, String path, String text) throws IOException {
+        node.filesBy(by).replace(path, Names.toBytes(text));
+        return node.lastIndex();
+    }
+
+    /** As a node of pmxcfs does it. */
+    void saveWithoutAuthor(String path) throws IOException {
+        node.filesBy(Author.UNKNOWN).replace(path, new byte[1]);
+    }
+
+    /** From now on, a script stands in for Proxmox's API and gives this answer to all questions. */
+    void answerByApi(String json) throws IOException {
+        Files.writeString(pvesh, "#!/bin/sh\necho '" + json + "'\n");
+        Files.setPosixFilePermissions(pvesh, PosixFilePermissions.fromString("rwx------"));
+        api = Optional.of(new ProxmoxApi(pvesh));
+    }
+
+    String text(String path) throws IOException {
+        return files().read(path).map(Names::ofBytes).orElse("(missing)");
+    }
+
+    Map<String, String> tree() throws IOException {
+        Map<String, String> texts = new TreeMap<>();
+        files().contents(List.of(""), path -> true)
+                .forEach((path, content) -> texts.put(path, Names.ofBytes(content)));
+        return texts;
+    }
+
+    UndoPlan plan(Planning planning) throws IOException {
+        return plan(false, planning);
+    }
+
+    UndoPlan plan(boolean isForced, Planning planning) throws IOException {
+        RestorationTarget target = new RestorationTarget(node.filesBy(root()), api);
+        try (HistoryView view = view();
+                OpenPast past = OpenPast.of(node.data())) {
+            return planning.with(
+                    new UndoPlanner(
+                            view, past, target, ProgressListener.NONE, new UndoOptions(isForced)));
+        }
+    }
+
+    /** The last hundred changes, oldest first. */
+    List<Change> changes() throws IOException {
+        try (HistoryView view = view()) {
+            return view.newest(everything(), 100);
+        }
+    }
+
+    /** What messages call a change. */
+    String label(long number) throws IOException {
+        try (HistoryView view = view()) {
+            return view.change(number).orElseThrow().head().label();
+        }
+    }
+
+    private Author root() {
+        return new Author(0, Author.NO_LOGIN, pid + 1, "jpmxcfs");
+    }
+
+    UndoReport carryOut(UndoPlan plan) throws IOException {
+        UndoReport report = plan.carryOut(UndoReport.preview(plan), root(), Optional.empty());
+        pid++;
+        return report;
+    }
+
+    /** Undoes a change, which must succeed, and returns the number of the undo. */
+    long undo(long number) throws IOException {
+        UndoReport report = carryOut(plan(undo -> undo.of(number)));
+        assertTrue(report.done() && !report.written().isEmpty(), report.toString());
+        try (HistoryView view = view()) {
+            return view.newest(everything(), 1).get(0).head().number();
+        }
+    }
+
+    /** The message with which an undo is refused; it must leave all files as they are. */
+    String refusal(long number) throws IOException {
+        Map<String, String> before = tree();
+        String message =
+                assertThrows(RefusedException.class, () -> plan(undo -> undo.of(number)))
+                        .getMessage();
+        assertEquals(before, tree());
+        return message;
+    }
+
+    /** What the undo of a change would do, a line for each object. */
+    List<String> preview(long number) throws IOException {
+        return PlanPreview.of(plan(undo -> undo.of(number)).files()).stream()
+                .map(item -> item.object() + ": " + item.what())
+                .toList();
+    }
+
+    RestorationPlan restoration(String path, long index, boolean isExact) throws IOException {
+        try (HistoryView view = view();
+                OpenPast past = OpenPast.of(node.data())) {
+            RestorationTarget target = RestorationTarget.of(files());
+            return RestorationPlan.of(
+                    past,
+                    path,
+                    Moment.after(index),
+                    target,
+                    isExact,
+                    view.guests(),
+                    ProgressListener.NONE);
+        }
+    }
+
+    /** The lines that the history has for its newest change. */
+    List<String> newestWords() {
+        try (HistoryView view = view()) {
+            return ChangeWords.of(view.newest(everything(), 1).get(0)).stream()
+                    .map(ChangeWords.Line::toString)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static ChangeQuery everything() {
+        return ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL);
+    }
+
+    private HistoryView view() throws IOException {
+        return HistoryView.ofStopped(node.data(), ProgressListener.NONE);
+    }
+
+    @Override
+    public void close() throws IOException {
+        node.close();
+    }
+}

@@ -1,0 +1,510 @@
+package org.jpmxcfs.fuse.mount.ops;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jpmxcfs.fuse.files.ComputedInodes;
+import org.jpmxcfs.fuse.files.NodeLinks;
+import org.jpmxcfs.fuse.files.Permissions;
+import org.jpmxcfs.fuse.mount.virtual.VirtualFile;
+import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.ByteSink;
+import org.jpmxcfs.materializer.tree.Content;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.transport.Authors;
+import org.jpmxcfs.transport.Sequencer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * File operations on the tree of this node: reads use its views, and changes go through the
+ * sequencer. A {@link Location} addresses an entry by path or by inode. Each operation returns 0 or
+ * a count, or the negative error number. Any thread may call them. SPEC, section "What the mount
+ * shows".
+ */
+public class TreeOperations {
+    /** The reported inode of the root. */
+    public static final long ROOT = 1;
+
+    /** The open(2) flags for writing: O_WRONLY and O_RDWR. */
+    public static final int O_WRITING = 03;
+
+    // For writes that return only when the data is on stable storage; O_SYNC includes it.
+    private static final int O_DSYNC = 010000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TreeOperations.class);
+
+    private static final Location LOCKS = Location.of(TreePaths.LOCKS);
+    private static final int LAG_SECONDS_MAX = 5; // a request may have waited in a queue
+    private static final int ROOT_UID = 0;
+    private static final int UNCHANGED = -1;
+
+    private final Supplier<Tree> trees;
+    private final Sequencer sequencer;
+    private final Authors authors;
+    private final VirtualFiles virtualFiles;
+    private final Map<String, String> links; // at the root, with their targets
+    private final Map<Long, String> computedNames = new HashMap<>(); // by inode
+    private final int ownerGid;
+    private final ChmodPolicy chmodPolicy;
+    private volatile Runnable beforeWait = () -> {};
+
+    /**
+     * Serves the present tree and changes it through {@code sequencer}.
+     *
+     * @param trees provides the present tree, once for each operation
+     * @param nodeName the node whose directories the links at the root lead to
+     * @param authors determines the author of a change
+     */
+    public TreeOperations(
+            Supplier<Tree> trees,
+            Sequencer sequencer,
+            Authors authors,
+            VirtualFiles virtualFiles,
+            String nodeName,
+            int ownerGid,
+            ChmodPolicy chmodPolicy) {
+        this.trees = trees;
+        this.sequencer = sequencer;
+        this.authors = authors;
+        this.virtualFiles = virtualFiles;
+        links = NodeLinks.of(nodeName);
+        virtualFiles.all().forEach(file -> addComputed(file.name()));
+        links.keySet().forEach(this::addComputed);
+        this.ownerGid = ownerGid;
+        this.chmodPolicy = chmodPolicy;
+    }
+
+    /** stat(2) without following links. */
+    public int status(Location at, FileStatus into) {
+        boolean quorate = sequencer.isQuorate();
+        if (at.base() == 0) {
+            String target = links.get(at.path());
+            if (target != null) {
+                int bits = Permissions.quorumBits(0755, quorate);
+                long inode = computedInode(at.path());
+                into.set(inode, FileModes.LINK | bits, 1, target.length(), 0, 0);
+                return 0;
+            }
+            VirtualFile file = virtualFiles.find(at.path());
+            if (file != null) {
+                beforeContent(file);
+                int bits = Permissions.quorumBits(file.permissions(), quorate);
+                long inode = computedInode(file.name());
+                into.set(inode, FileModes.FILE | bits, 1, file.content().length, 0, 0);
+                return 0;
+            }
+        }
+        Tree tree = trees.get();
+        Attributes entry = tree.find(at);
+        if (entry == null) {
+            return errnoOfAbsent(tree, at);
+        }
+        String path = tree.pathOf(at);
+        if (path == null) {
+            return -Errnos.ENOENT; // it was removed a moment ago
+        }
+        if (entry.isDirectory()) {
+            int mode = FileModes.DIRECTORY | Permissions.ofDirectory(path, quorate);
+            boolean isRoot = entry.inode() == 0;
+            // The time of the root changes with every change of the tree; like pmxcfs, report none.
+            into.set(reportedInode(entry.inode()), mode, 2, 0, 0, isRoot ? 0 : entry.mtime());
+        } else {
+            int mode = FileModes.FILE | Permissions.ofFile(path, quorate);
+            into.set(
+                    reportedInode(entry.inode()),
+                    mode,
+                    1,
+                    entry.size(),
+                    blocks(entry.size()),
+                    entry.mtime());
+        }
+        return 0;
+    }
+
+    /** Target of the link at a location, or null if there is no link. */
+    public String linkTarget(Location at) {
+        return at.base() == 0 ? links.get(at.path()) : null;
+    }
+
+    /**
+     * Lists a directory: itself as {@code .}, its parent as {@code ..}, its entries in the tree,
+     * and for the root also links and virtual files.
+     */
+    public int list(Location at, List<DirectoryEntry> into) {
+        Tree tree = trees.get();
+        Attributes directory = tree.find(at);
+        if (directory == null) {
+            return errnoOfAbsent(tree, at);
+        }
+        if (!directory.isDirectory()) {
+            return -Errnos.ENOTDIR;
+        }
+        into.add(new DirectoryEntry(".", reportedInode(directory.inode()), FileModes.DIRECTORY));
+        into.add(new DirectoryEntry("..", reportedInode(directory.parent()), FileModes.DIRECTORY));
+        if (directory.inode() == 0) {
+            listVirtual(into);
+        }
+        for (Attributes entry : tree.list(directory.inode())) {
+            int type = entry.isDirectory() ? FileModes.DIRECTORY : FileModes.FILE;
+            into.add(new DirectoryEntry(entry.name(), reportedInode(entry.inode()), type));
+        }
+        return 0;
+    }
+
+    /**
+     * Opens a file. Returns a handle for {@link #read} and {@link #release}, or 0 if none is
+     * needed. Opening a file of the tree for writing fails at once if changes would be refused,
+     * because the mode does not stop root.
+     */
+    public long open(Location at, int flags) {
+        VirtualFile file = virtualFile(at);
+        if (file != null) {
+            beforeContent(file);
+            return virtualFiles.open(file);
+        }
+        return (flags & O_WRITING) == 0 || sequencer.isQuorate() ? 0 : -Errnos.EACCES;
+    }
+
+    public void release(long handle) {
+        if (handle != 0) {
+            virtualFiles.release(handle);
+        }
+    }
+
+    /**
+     * Reads a range of a file.
+     *
+     * @param handle result of {@link #open}
+     * @return the number of bytes that the sink received; 0 at the end of the file
+     */
+    public int read(Location at, long handle, long offset, int length, ByteSink sink) {
+        VirtualFile file = virtualFile(at);
+        if (file != null) {
+            return copy(virtualFiles.content(file, handle), offset, length, sink);
+        }
+        Tree tree = trees.get();
+        Attributes entry = tree.find(at);
+        if (entry == null) {
+            return errnoOfAbsent(tree, at);
+        }
+        if (entry.isDirectory()) {
+            return -Errnos.EISDIR;
+        }
+        if (tree.isEvicted(entry.inode())) {
+            beforeWait.run();
+        }
+        Content content = tree.content(entry.inode());
+        return content == null ? errnoOfAbsent(tree, at) : content.forRange(offset, length, sink);
+    }
+
+    /**
+     * Writes into a file.
+     *
+     * @param flags of the descriptor; with O_SYNC or O_DSYNC, the bytes are on stable storage on
+     *     return
+     */
+    public int write(Caller caller, Location at, long offset, byte[] data, int flags) {
+        VirtualFile file = virtualFile(at);
+        if (file != null) {
+            Author by = authorOf(caller, at);
+            beforeWait.run(); // a command to the daemon may wait for the disk or for other nodes
+            return writeVirtual(file, data, by);
+        }
+        // All bytes are written or none, as in pmxcfs. The offset can be close to Long.MAX_VALUE.
+        if (data.length > 0 && offset > Limits.FILE_BYTES_MAX - data.length) {
+            return -Errnos.EFBIG;
+        }
+        int written = submit(caller, at, new Mutation.Write(at, offset, data));
+        if (written < 0 || (flags & O_DSYNC) == 0) {
+            return written;
+        }
+        int synced = sync();
+        return synced < 0 ? synced : written;
+    }
+
+    /** Truncates a file, or pads it with zeros. */
+    public int truncate(Caller caller, Location at, long size) {
+        VirtualFile file = virtualFile(at);
+        if (file != null) {
+            return file.isWritable() ? 0 : -Errnos.EIO;
+        }
+        return linkTarget(at) != null
+                ? -Errnos.EACCES
+                : submit(caller, at, new Mutation.Truncate(at, size));
+    }
+
+    /** Creates an empty file. */
+    public int create(Caller caller, Location at) {
+        return isReserved(at) ? -Errnos.EEXIST : submit(caller, at, new Mutation.Create(at));
+    }
+
+    public int makeDirectory(Caller caller, Location at) {
+        if (isReserved(at)) {
+            return -Errnos.EEXIST;
+        }
+        int result = submit(caller, at, new Mutation.MakeDirectory(at));
+        if (result == 0 && isLock(at)) {
+            authors.locked(caller.pid(), trees.get().pathOf(at));
+        }
+        return result;
+    }
+
+    /** Removes a file or an empty directory. */
+    public int remove(Caller caller, Location at) {
+        if (isReserved(at)) {
+            return -Errnos.EACCES;
+        }
+        int result = submit(caller, at, new Mutation.Delete(at));
+        boolean isGone = result == 0 || result == -Errnos.ENOENT;
+        if (isGone && isLock(at)) {
+            authors.unlocked(caller.pid(), trees.get().pathOf(at));
+        }
+        return result;
+    }
+
+    /** Renames an entry. It may replace a file or an empty directory. */
+    public int rename(Caller caller, Location from, Location to) {
+        return isReserved(from) || isReserved(to)
+                ? -Errnos.EACCES
+                : submit(caller, to, new Mutation.Rename(from, to));
+    }
+
+    /**
+     * Sets the modification time, taken modulo 2^32. On a lock, 0 requests an unlock, which
+     * succeeds only if the lock is older than 120 s. SPEC, section "Locks".
+     */
+    public int setMtime(Caller caller, Location at, long seconds) {
+        if (isReserved(at)) {
+            return -Errnos.EACCES;
+        }
+        long mtime = renewal(at, seconds & Limits.U32_MAX);
+        int result = submit(caller, at, new Mutation.SetMtime(at, mtime));
+        // The sequencer may have turned this into an unlock; pmxcfs then reports that the lock is
+        // gone.
+        boolean isUnlocked = result == 0 && mtime == 0 && trees.get().find(at) == null;
+        return isUnlocked ? -Errnos.ENOENT : result;
+    }
+
+    /**
+     * The time to set, which must not be older than that of a new lock. The kernel's "now" and
+     * time(2) lag behind the clock by some milliseconds. Just after a full second, both are older
+     * than a lock that was created in this second, on this or another node.
+     */
+    private long renewal(Location at, long mtime) {
+        Tree tree = trees.get();
+        Attributes lock = tree.find(at);
+        boolean lags =
+                lock != null
+                        && lock.mtime() == mtime + 1
+                        && Math.abs(lock.mtime() - System.currentTimeMillis() / 1000)
+                                <= LAG_SECONDS_MAX
+                        && isLock(at);
+        return lags ? lock.mtime() : mtime;
+    }
+
+    /** Accepts the fixed mode of the path and refuses all others. */
+    public int chmod(Location at, int permissions) {
+        Tree tree = trees.get();
+        int found = checkExists(tree, at);
+        if (found < 0) {
+            return found;
+        }
+        if (linkTarget(at) != null) {
+            return resultOfOtherMode();
+        }
+        return permissions == Permissions.settable(tree.pathOf(at)) ? 0 : resultOfOtherMode();
+    }
+
+    /** Accepts root and the group of the mount, or -1 for unchanged, and refuses all others. */
+    public int chown(Location at, int uid, int gid) {
+        int found = checkExists(trees.get(), at);
+        if (found < 0) {
+            return found;
+        }
+        boolean isAllowed =
+                (uid == UNCHANGED || uid == ROOT_UID) && (gid == UNCHANGED || gid == ownerGid);
+        return isAllowed ? 0 : resultOfOtherMode();
+    }
+
+    /** The result of a chmod or chown to another mode or owner. */
+    private int resultOfOtherMode() {
+        return chmodPolicy == ChmodPolicy.IGNORE ? 0 : -Errnos.EPERM;
+    }
+
+    /** Waits until every confirmed change is on stable storage. */
+    public int sync() {
+        beforeWait.run();
+        return Errnos.result(sequencer.sync());
+    }
+
+    public TreeUsage usage() {
+        Tree tree = trees.get();
+        long blocks = blocks(Limits.TREE_BYTES_MAX);
+        long entries = Limits.TREE_NODES_MAX;
+        return new TreeUsage(
+                blocks, blocks - blocks(tree.totalBytes()), entries, entries - tree.nodeCount());
+    }
+
+    /** Sets what a thread does before it waits for the disk or for other nodes. */
+    public void onWait(Runnable action) {
+        beforeWait = action;
+    }
+
+    /** The location of the entry with this inode, whether or not it still exists. */
+    public Location at(long inode) {
+        String computed = ComputedInodes.includes(inode) ? computedNames.get(inode) : null;
+        return computed == null ? Location.of(inode == ROOT ? 0 : inode) : Location.of(computed);
+    }
+
+    /** The location of a name in the directory with this inode. */
+    public Location at(long directory, String name) {
+        return new Location(directory == ROOT ? 0 : directory, name);
+    }
+
+    /** The inodes of all computed files and links, also of those that are not listed. */
+    public Set<Long> computed() {
+        return computedNames.keySet();
+    }
+
+    /** The version of the tree, which each change increments. */
+    public long version() {
+        return trees.get().version();
+    }
+
+    /** The present content of a file in the tree; null if there is no such file. */
+    public Content content(Location at) {
+        Tree tree = trees.get();
+        if (isEvicted(tree, at)) {
+            beforeWait.run();
+        }
+        return tree.content(at);
+    }
+
+    /**
+     * Whether the entries of a directory must never be cached. This applies to locks, by which
+     * clients learn what other nodes do.
+     */
+    public boolean isNeverCached(long directory) {
+        Attributes locks = trees.get().find(LOCKS);
+        return locks != null && locks.inode() == directory;
+    }
+
+    private int submit(Caller caller, Location at, Mutation mutation) {
+        if (caller.hasChanged()) {
+            int synced = sync();
+            return synced == 0 && mutation instanceof Mutation.Write write
+                    ? write.data().length
+                    : synced;
+        }
+        if (!sequencer.isQuorate()) {
+            return -Errnos.EACCES;
+        }
+        Author author = authorOf(caller, at);
+        // A partial change reads the present content first.
+        if (sequencer.isWaiting() || isEvicted(trees.get(), at)) {
+            beforeWait.run();
+        }
+        String ofWorker = author.isApiWorker() ? trees.get().pathOf(at) : null;
+        long afterIndex = trees.get().appliedIndex();
+        Outcome outcome = sequencer.submit(mutation, author);
+        if (ofWorker != null && outcome.isDone()) {
+            authors.workerChanged(author, mutation, ofWorker, afterIndex);
+        }
+        LOG.debug("{}: {}", mutation, outcome);
+        return Errnos.result(outcome);
+    }
+
+    private static boolean isEvicted(Tree tree, Location at) {
+        Attributes found = tree.find(at);
+        return found != null && tree.isEvicted(found.inode());
+    }
+
+    private Author authorOf(Caller caller, Location at) {
+        return authors.of(caller.uid(), caller.pid(), () -> trees.get().pathOf(at));
+    }
+
+    private boolean isLock(Location at) {
+        String path = trees.get().pathOf(at);
+        return path != null && path.startsWith(TreePaths.LOCKS + "/");
+    }
+
+    /** Returns 0 if the entry exists, otherwise the negative error number. */
+    private int checkExists(Tree tree, Location at) {
+        return isReserved(at) || tree.find(at) != null ? 0 : errnoOfAbsent(tree, at);
+    }
+
+    /** The negative error number for an entry that does not exist. */
+    private static int errnoOfAbsent(Tree tree, Location at) {
+        return -Errnos.of(tree.whyAbsent(at));
+    }
+
+    private boolean isReserved(Location at) {
+        return at.base() == 0
+                && (links.containsKey(at.path()) || virtualFiles.find(at.path()) != null);
+    }
+
+    private VirtualFile virtualFile(Location at) {
+        return at.base() == 0 ? virtualFiles.find(at.path()) : null;
+    }
+
+    private void beforeContent(VirtualFile file) {
+        if (file.isSlow()) {
+            beforeWait.run();
+        }
+    }
+
+    private void listVirtual(List<DirectoryEntry> into) {
+        for (VirtualFile file : virtualFiles.all()) {
+            if (file.isListed()) {
+                into.add(
+                        new DirectoryEntry(
+                                file.name(), computedInode(file.name()), FileModes.FILE));
+            }
+        }
+        for (String link : links.keySet()) {
+            into.add(new DirectoryEntry(link, computedInode(link), FileModes.LINK));
+        }
+    }
+
+    private void addComputed(String name) {
+        computedNames.put(computedInode(name), name);
+    }
+
+    // It depends on the name alone, so that it is the same in each version and with all options.
+    private static long computedInode(String name) {
+        return ComputedInodes.FIRST + Integer.toUnsignedLong(name.hashCode());
+    }
+
+    private static int writeVirtual(VirtualFile file, byte[] data, Author by) {
+        int accepted = file.isWritable() ? file.write(data, by) : -1;
+        return accepted < 0 ? -Errnos.EIO : accepted;
+    }
+
+    private static int copy(byte[] content, long offset, int length, ByteSink sink) {
+        if (offset >= content.length) {
+            return 0;
+        }
+        int count = (int) Math.min(length, content.length - offset);
+        sink.put(content, (int) offset, count);
+        return count;
+    }
+
+    private static long blocks(long bytes) {
+        return (bytes + TreeUsage.BLOCK_BYTES - 1) / TreeUsage.BLOCK_BYTES;
+    }
+
+    // The root has inode 0 in the tree, where the others start at 2.
+    private static long reportedInode(long inode) {
+        return inode == 0 ? ROOT : inode;
+    }
+}

@@ -1,0 +1,218 @@
+package org.jpmxcfs.fuse.mount;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jpmxcfs.transport.raft.core.RaftSettings;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Threads that receive numbers; the answer to each waits until it is allowed. */
+class RequestThreadsTest {
+    private static final int GONE = -1;
+    private static final int QUICK = 1;
+    private static final int SLOW = 2;
+    private static final int THREADS = 2;
+    private static final int KEPT_MAX = 8;
+    private static final int MOMENT_MILLIS = 10;
+
+    private final BlockingQueue<Integer> requests = new LinkedBlockingQueue<>();
+    private final CountDownLatch begun = new CountDownLatch(1);
+    private final CountDownLatch mayFinish = new CountDownLatch(1);
+    private final CountDownLatch othersEnded = new CountDownLatch(THREADS - 1);
+    private final AtomicInteger answered = new AtomicInteger();
+    private final RequestThreads threads = new RequestThreads(Path.of("/mnt"), true);
+
+    private final class Requests implements RequestThreads.Receiver {
+        @Override
+        public int receive() {
+            return take(requests);
+        }
+
+        @Override
+        public void answer(int size) {
+            begun.countDown();
+            await(mayFinish);
+            answered.incrementAndGet();
+        }
+
+        @Override
+        public void close() {
+            othersEnded.countDown();
+        }
+    }
+
+    /** A signal would not end this, so it ends by itself. */
+    private static int take(BlockingQueue<Integer> requests) {
+        try {
+            Integer request = requests.poll(MOMENT_MILLIS, TimeUnit.MILLISECONDS);
+            return request == null ? 0 : request;
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void await(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @AfterEach
+    void end() {
+        mayFinish.countDown();
+        requests.addAll(Collections.nCopies(THREADS, GONE));
+    }
+
+    @Test
+    void shouldAnswerRequestsInProgressAndReceiveNoMore() throws Exception {
+        // given
+        threads.start(0, Requests::new);
+        requests.add(1);
+        begun.await();
+
+        // when
+        CompletableFuture<Boolean> end = CompletableFuture.supplyAsync(this::finishRequests);
+        mayFinish.countDown();
+
+        // then
+        assertTrue(end.get());
+        assertEquals(1, answered.get());
+        requests.add(1);
+        threads.awaitEnd();
+        assertEquals(1, answered.get());
+    }
+
+    private boolean finishRequests() {
+        try {
+            return threads.finish(TimeUnit.MINUTES.toNanos(1));
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void shouldGiveUpOnRequestsThatTakeTooLong() throws Exception {
+        // given
+        threads.start(0, Requests::new);
+        requests.add(1);
+        begun.await();
+
+        // when
+        boolean isFinished = threads.finish(1);
+
+        // then
+        assertFalse(isFinished);
+        othersEnded.await(); // one of them may already wait for a request
+        requests.add(1);
+        mayFinish.countDown();
+        threads.awaitEnd();
+        assertEquals(1, answered.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 9, RaftSettings.REQUEST_COUNT_MAX})
+    void shouldReceiveRequestsWhileOthersWait(int waiting) throws Exception {
+        for (boolean isWaiting : new boolean[] {true, false}) {
+            RequestThreads many = new RequestThreads(Path.of("/mnt"), isWaiting);
+            assertReceivingWhileOthersWait(many, many::passTurn, waiting);
+        }
+    }
+
+    /** As in libfuse, which waits for a path. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 9, 100})
+    void shouldReceiveRequestsWhileOthersWaitUnannounced(int waiting) throws Exception {
+        RequestThreads all = RequestThreads.ofWaitingBinding(Path.of("/mnt"));
+        assertReceivingWhileOthersWait(all, () -> {}, waiting);
+    }
+
+    private void assertReceivingWhileOthersWait(
+            RequestThreads many, Runnable beforeWait, int waiting) throws Exception {
+        // given
+        CountDownLatch answeredAtOnce = new CountDownLatch(1);
+        CountDownLatch mayAnswer = new CountDownLatch(1);
+        AtomicInteger opened = new AtomicInteger();
+        AtomicInteger answeredLater = new AtomicInteger();
+        many.start(
+                0,
+                () -> {
+                    opened.incrementAndGet();
+                    return new WaitingRequests(
+                            requests, beforeWait, answeredAtOnce, mayAnswer, answeredLater, opened);
+                });
+
+        // when
+        requests.addAll(Collections.nCopies(waiting, SLOW));
+        requests.add(QUICK);
+
+        // then
+        assertTrue(answeredAtOnce.await(10, TimeUnit.MINUTES));
+        assertEquals(0, answeredLater.get());
+        assertTrue(opened.get() > waiting);
+        mayAnswer.countDown();
+        while (answeredLater.get() < waiting || opened.get() > KEPT_MAX) {
+            Thread.onSpinWait(); // until the surplus threads have ended
+        }
+        requests.addAll(Collections.nCopies(KEPT_MAX, GONE));
+        many.awaitEnd();
+        requests.clear();
+    }
+
+    /** Answers {@link #SLOW} requests once that is allowed, and all others at once. */
+    private record WaitingRequests(
+            BlockingQueue<Integer> requests,
+            Runnable beforeWait,
+            CountDownLatch answeredAtOnce,
+            CountDownLatch mayAnswer,
+            AtomicInteger answeredLater,
+            AtomicInteger opened)
+            implements RequestThreads.Receiver {
+        @Override
+        public int receive() {
+            return take(requests);
+        }
+
+        @Override
+        public void answer(int size) {
+            if (size == SLOW) {
+                beforeWait.run();
+                await(mayAnswer);
+                answeredLater.incrementAndGet();
+            } else {
+                answeredAtOnce.countDown();
+            }
+        }
+
+        @Override
+        public void close() {
+            opened.decrementAndGet();
+        }
+    }
+
+    @Test
+    void shouldEndWhenTheMountIsGone() throws Exception {
+        // given
+        threads.start(0, Requests::new);
+
+        // when
+        requests.add(GONE);
+        requests.add(GONE);
+
+        // then
+        assertTrue(threads.finish());
+    }
+}

@@ -1,0 +1,113 @@
+package org.jpmxcfs.fuse.proxmox;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One line of a {@link FirewallFile}, without blanks at its ends.
+ *
+ * @param content what stands before the comment
+ * @param comment without its {@code #}; empty if there is none
+ */
+public record FirewallLine(String content, String comment) {
+    public static final String OPTIONS = "options";
+    public static final String ALIASES = "aliases";
+    public static final String IPSET = "ipset";
+
+    private static final Pattern HEADER =
+            Pattern.compile(
+                    "\\[(?:(options|aliases|rules)\\]|(ipset|group)\\s+(\\S+)\\]\\s*(?:#.*)?)",
+                    Pattern.DOTALL);
+    private static final Pattern OPTION = Pattern.compile("(\\w++):\\s*+(\\S*+)\\s*");
+    private static final Pattern ALIAS = Pattern.compile("(\\S++)\\s(.*)", Pattern.DOTALL);
+    private static final Pattern SINGLE_HOST =
+            Pattern.compile("([\\d.]++)/32|([\\da-fA-F]*+:[\\da-fA-F:.]*+)/128");
+
+    /**
+     * The header of a section, in lower case.
+     *
+     * @param name that of an IP set or a group; empty for other sections
+     */
+    public record Header(String type, String name) {
+        /** Such as {@code rules} or {@code ipset admins}. */
+        public String section() {
+            return name.isEmpty() ? type : type + " " + name;
+        }
+    }
+
+    public static FirewallLine of(String line) {
+        int mark = line.indexOf('#');
+        return mark < 0
+                ? new FirewallLine(line.strip(), "")
+                : new FirewallLine(
+                        line.substring(0, mark).strip(), line.substring(mark + 1).strip());
+    }
+
+    public static Optional<Header> headerIn(String line) {
+        if (!line.startsWith("[")) {
+            return Optional.empty();
+        }
+        Matcher header = HEADER.matcher(line.toLowerCase(Locale.ROOT));
+        if (!header.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                header.group(1) == null
+                        ? new Header(header.group(2), header.group(3))
+                        : new Header(header.group(1), ""));
+    }
+
+    /** The option in a line, with its name in lower case. */
+    public static Optional<Field> optionIn(String line) {
+        return Optional.of(OPTION.matcher(line))
+                .filter(Matcher::matches)
+                .map(
+                        it ->
+                                new Field(
+                                        it.group(1).toLowerCase(Locale.ROOT),
+                                        it.group(2),
+                                        it.start(2)));
+    }
+
+    /** The name of the alias in a line, and all that follows one blank behind it. */
+    public static Optional<Field> aliasIn(String line) {
+        return Optional.of(ALIAS.matcher(line))
+                .filter(Matcher::matches)
+                .map(alias -> new Field(alias.group(1), alias.group(2), alias.start(2)));
+    }
+
+    /** Whether it excludes its {@link #member} from an IP set. */
+    boolean isExclusion() {
+        return content.startsWith("!");
+    }
+
+    /** The network or alias in the line of an IP set, without the prefix of a single host. */
+    public String member() {
+        String member = isExclusion() ? content.substring(1).strip() : content;
+        Matcher host = SINGLE_HOST.matcher(member);
+        return host.matches() ? member.substring(0, member.indexOf('/')) : member;
+    }
+
+    /**
+     * The value of an option or an alias, a member or a rule, as Proxmox writes it.
+     *
+     * @param section as {@link Header#section} has it
+     * @param name that of an option
+     */
+    public static String canonical(String section, String name, String value) {
+        if (section.equals(OPTIONS)) {
+            if (name.startsWith("policy_")) {
+                return value.toUpperCase(Locale.ROOT);
+            }
+            return name.contains("log_level") ? value.toLowerCase(Locale.ROOT) : value;
+        }
+        FirewallLine line = of(value);
+        String content =
+                section.equals(ALIASES) || section.startsWith(IPSET)
+                        ? (line.isExclusion() ? "!" : "") + line.member()
+                        : FirewallRule.read(line.content).canonical().orElse(line.content);
+        return line.comment.isEmpty() ? content : (content + " # " + line.comment).strip();
+    }
+}

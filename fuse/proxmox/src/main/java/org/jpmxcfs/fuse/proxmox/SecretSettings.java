@@ -1,0 +1,281 @@
+package org.jpmxcfs.fuse.proxmox;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jpmxcfs.log.model.Names;
+
+/**
+ * Finds and masks the secrets in files that are not secret as a whole.
+ *
+ * <p>Plugins and scripts choose their own names, so a rule decides: a setting, or an option inside
+ * a value, is secret if its name contains a word such as "pass" or "key". The password in a URL is
+ * secret, and so are the parts of values in {@link #PARTS}.
+ *
+ * <p>Lines are recognized by their form and not by the path of their file, because temporary files
+ * and an administrator's copies hold the same secrets. The text of a file has one character for
+ * each byte, see {@link Names}.
+ */
+public final class SecretSettings {
+    /** What stands in the place of a secret. Proxmox's API shows the same. */
+    public static final String MASK = "**********";
+
+    private static final Pattern SECRET_WORD =
+            Pattern.compile(
+                    "pass|pwd|secret|token|key|psk|credential|header|authorization|community");
+
+    /** Words that only look secret, and names of the place where a secret is kept. */
+    private static final Pattern EXCEPTION =
+            Pattern.compile(
+                    "key(?:board|ring|stone)|(?:ssh|cert|pub|public[_-])key|passthr|bypass"
+                            + "|^.*(?:file|path)$");
+
+    private static final Pattern FLAG = Pattern.compile("0|1|on|off|yes|no|true|false");
+
+    /** Corosync's settings named "token" are times. */
+    private static final Pattern MILLIS = Pattern.compile("\\d{1,6}");
+
+    /** Settings with a secret that their name does not show, or with a part that may be shown. */
+    private static final List<Part> PARTS =
+            List.of(
+                    new Part("lxc\\.environment.*", "(?<label>[\\w.-]+=)?+(?<secret>.+)"),
+                    // The marks "x" and "x!TYPE" only say that priv/tfa.cfg has a user's keys.
+                    new Part("keys", "(?<label>)(?!x(?:!|$))(?<secret>.+)"),
+                    new Part("http_proxy", "(?<label>)(?:\\w+://)?[^:/@]*:(?!//)(?<secret>.+)@"),
+                    // A webhook has its token in any of these three.
+                    new Part("url", "(?<label>)(?:\\w+://[^/?]*+[/?]?)?+(?<secret>.+)"),
+                    new Part("header", "(?<label>name=[^,]*,value=)?+(?<secret>.+)"),
+                    new Part("body", "(?<label>)(?<secret>.+)"));
+
+    /** The options in which QEMU's arguments carry a secret object or a file for the guest. */
+    private static final Pattern OF_QEMU = Pattern.compile("data|string");
+
+    /** The beginnings of lines with a setting, also of those that were commented out. */
+    private static final List<Pattern> SETTINGS =
+            List.of(
+                    // A guest, the datacenter, a script; user.cfg only declares its tokens.
+                    Pattern.compile("[#\\s]*+(?!token:[^\\s:]+!)(?<name>[\\w.-]++)\\s*+[:=]\\s*+"),
+                    // Ceph allows spaces in a name.
+                    Pattern.compile("[#;\\s]*+(?<name>[\\w .-]++)(?<= )=\\s*+"),
+                    // A property in a section.
+                    Pattern.compile(
+                            "(?:\\s++#?|#\\s++#?(?=[a-z]))(?<name>\\w[\\w.-]*+)\\s++(?!=\\s)"));
+
+    /** What names a line that is no setting, such as a device in {@code ha/fence.cfg}. */
+    private static final Pattern FIRST_WORDS = Pattern.compile("\\w++ ++[\\w.-]++(?= )");
+
+    /** A user with the keys of a second factor, as old versions of Proxmox kept them. */
+    private static final Pattern USER =
+            Pattern.compile(
+                    "\\s*+(?<name>user:[^:]*):(?:[^:]*:){5}(?<comment>[^:]*):(?<keys>[^:]*)");
+
+    /** {@code name=}, {@code name: }, {@code "name":} or {@code --name }; a note escapes colons. */
+    private static final Pattern OPTION =
+            Pattern.compile(
+                    "(?<![\\w.-])(?=(?<name>[\\w.-]++))"
+                            + "(?:[\\w.-]++(?:=|: |%3A |\":)\\s*+|--[\\w.-]++ \\s*+(?!-))");
+
+    /** A secret may contain commas and spaces, so it ends only where the next option begins. */
+    private static final Pattern NEXT_OPTION =
+            Pattern.compile("[,;&\\s](?:[\\w.-]++=|\\s?\"[\\w.-]++\":)|\\s--?[a-z]");
+
+    /** What tells an option from others of its name, as in {@code secret,id=sec0,data=...}. */
+    private static final Pattern ID = Pattern.compile("\\b(?:id|name)=[^,\\s]++(?=\\S*+$)");
+
+    private static final int ID_DISTANCE_MAX = 100;
+
+    /** libiscsi separates the password by a percent sign. */
+    private static final Pattern URL_PASSWORD =
+            Pattern.compile("//[^:%/@\\s]*+(?::|%3A|%)(?<secret>[^/\\s]+)@");
+
+    /** The swap file of an editor separates lines by zeros. */
+    private static final Pattern LINE = Pattern.compile("[^\\n\\x00]+");
+
+    /**
+     * The place of a secret in a line.
+     *
+     * @param name tells it from the other secrets of its section, as far as names can
+     * @param end the index after its last character
+     */
+    public record Place(String name, int start, int end) {}
+
+    /** The secret part of some settings' values. Its label tells repeated settings apart. */
+    private record Part(Pattern settings, Pattern value) {
+        Part(String settings, String value) {
+            this(Pattern.compile(settings), Pattern.compile(value, Pattern.DOTALL));
+        }
+    }
+
+    private SecretSettings() {}
+
+    /** Whether this value of the setting {@code name} is or contains a secret. */
+    public static boolean isSecret(String name, String value) {
+        return !maskedValue(name, value).equals(value);
+    }
+
+    /** The value of the setting {@code name}, with {@link #MASK} in the place of each secret. */
+    public static String maskedValue(String name, String value) {
+        return withMasks(value, line -> inValue(name, line));
+    }
+
+    /** The text of a file, with {@link #MASK} in the place of each secret. */
+    public static String masked(String text) {
+        return withMasks(text, SecretSettings::placesIn);
+    }
+
+    /** The content of a file, with {@link #MASK} in the place of each secret. */
+    public static byte[] masked(byte[] content) {
+        return Names.toBytes(masked(Names.ofBytes(content)));
+    }
+
+    /** The secrets in one line of a file, from left to right. A mask counts as a secret. */
+    public static List<Place> placesIn(String line) {
+        Matcher user = USER.matcher(line);
+        if (user.lookingAt()) {
+            return Stream.of("comment", "keys").flatMap(field -> inField(user, field)).toList();
+        }
+        List<Place> places = new ArrayList<>();
+        Matcher words = FIRST_WORDS.matcher(line);
+        String name = words.lookingAt() ? words.group() : "";
+        for (Pattern form : SETTINGS) {
+            Matcher setting = form.matcher(line);
+            if (setting.lookingAt()) {
+                name = setting.group("name").strip();
+                addSetting(name, line, setting.end(), places);
+            }
+        }
+        addOptions(name, line, places);
+        return disjoint(places);
+    }
+
+    private static Stream<Place> inField(Matcher user, String field) {
+        String name = user.group("name") + " ";
+        int offset = user.start(field);
+        return inValue(field, user.group(field)).stream()
+                .map(
+                        place ->
+                                new Place(
+                                        name + place.name,
+                                        offset + place.start,
+                                        offset + place.end));
+    }
+
+    private static List<Place> inValue(String name, String value) {
+        List<Place> places = new ArrayList<>();
+        addSetting(name, value, 0, places);
+        addOptions(name, value, places);
+        return disjoint(places);
+    }
+
+    private static void addSetting(String name, String line, int start, List<Place> places) {
+        int end = withoutBlanks(line, start, line.length());
+        for (Part part : PARTS) {
+            if (part.settings.matcher(name).matches()) {
+                Matcher value = part.value.matcher(line).region(start, end);
+                if (value.lookingAt()) {
+                    String label = value.group("label") == null ? "" : value.group("label");
+                    places.add(
+                            new Place(
+                                    name + " " + label,
+                                    value.start("secret"),
+                                    value.end("secret")));
+                }
+                return;
+            }
+        }
+        if (isSecretName(name) && !isPlain(name, line.substring(start, end))) {
+            places.add(new Place(name, start, end));
+        }
+    }
+
+    private static void addOptions(String setting, String line, List<Place> places) {
+        Matcher option = OPTION.matcher(line);
+        for (int from = 0; option.find(from); ) {
+            String name = option.group("name");
+            int start = option.end();
+            from = start;
+            if (isSecretName(name) || (setting.equals("args") && OF_QEMU.matcher(name).matches())) {
+                Place place = optionValue(idBefore(line, option.start()) + name, line, start);
+                if (!isPlain(name, line.substring(place.start, place.end))) {
+                    places.add(new Place(setting + " " + place.name, place.start, place.end));
+                    from = place.end;
+                }
+            }
+        }
+        Matcher url = URL_PASSWORD.matcher(line);
+        while (url.find()) {
+            places.add(new Place(setting + " //", url.start("secret"), url.end("secret")));
+        }
+    }
+
+    private static Place optionValue(String name, String line, int start) {
+        if (line.startsWith("\"", start) || line.startsWith("'", start)) {
+            int end = start + 1;
+            while (end < line.length() && line.charAt(end) != line.charAt(start)) {
+                end += line.charAt(end) == '\\' ? 2 : 1;
+            }
+            return new Place(name, start + 1, Math.min(end, line.length()));
+        }
+        Matcher next = NEXT_OPTION.matcher(line);
+        int limit = next.find(start) ? next.start() : line.length();
+        return new Place(name, start, withoutBlanks(line, start, limit));
+    }
+
+    private static String idBefore(String line, int option) {
+        Matcher id = ID.matcher(line).region(Math.max(0, option - ID_DISTANCE_MAX), option);
+        return id.find() ? id.group() + " " : "";
+    }
+
+    private static boolean isSecretName(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return SECRET_WORD.matcher(lower).find()
+                && SECRET_WORD.matcher(EXCEPTION.matcher(lower).replaceAll(" ")).find();
+    }
+
+    /** Whether a value is no secret although its name suggests one. */
+    private static boolean isPlain(String name, String value) {
+        return value.isEmpty()
+                || FLAG.matcher(value).matches()
+                || (name.startsWith("token") && MILLIS.matcher(value).matches());
+    }
+
+    private static int withoutBlanks(String line, int start, int limit) {
+        int end = limit;
+        while (end > start && line.charAt(end - 1) <= ' ') {
+            end--;
+        }
+        return end;
+    }
+
+    /** Joins places that overlap, because a line can be read in several ways. */
+    private static List<Place> disjoint(List<Place> places) {
+        List<Place> joined = new ArrayList<>();
+        for (Place place : places.stream().sorted(Comparator.comparingInt(Place::start)).toList()) {
+            Place last = joined.isEmpty() ? null : joined.get(joined.size() - 1);
+            if (last == null || last.end < place.start) {
+                joined.add(place);
+            } else if (last.end < place.end) {
+                joined.set(joined.size() - 1, new Place(last.name, last.start, place.end));
+            }
+        }
+        return joined;
+    }
+
+    private static String withMasks(String text, Function<String, List<Place>> secretsOfLine) {
+        StringBuilder masked = new StringBuilder();
+        int copied = 0;
+        Matcher line = LINE.matcher(text);
+        while (line.find()) {
+            for (Place place : secretsOfLine.apply(line.group())) {
+                masked.append(text, copied, line.start() + place.start).append(MASK);
+                copied = line.start() + place.end;
+            }
+        }
+        return masked.append(text, copied, text.length()).toString();
+    }
+}

@@ -1,0 +1,177 @@
+package org.jpmxcfs.fuse.proxmox;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.log.model.Names;
+
+/**
+ * The reader of {@code user.cfg}, which has a line of fields for each user, token, group, pool,
+ * role and grant. Text is in the form of {@link Names}.
+ */
+public final class UserFile {
+    public static final String PATH = "user.cfg";
+
+    /** The user who exists without a line. */
+    public static final String ROOT = "root@pam";
+
+    private static final Pattern USER_ID = Pattern.compile("[^\\s:/]+@[A-Za-z][\\w.-]+");
+    private static final Pattern EXPIRY = Pattern.compile("\\d*");
+    private static final Pattern ACL_PATH = Pattern.compile("[\\w./-]+");
+    private static final Map<String, EntryType> TYPES =
+            Stream.of(EntryType.values()).collect(Collectors.toMap(EntryType::word, type -> type));
+
+    private UserFile() {}
+
+    /** The types of lines, in the order in which Proxmox must read them. */
+    @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
+    public enum EntryType {
+        USER("id enable expire firstname lastname email comment keys"),
+        TOKEN("id expire privsep comment"),
+        GROUP("id users comment"),
+        POOL("id comment vms storage"),
+        ROLE("id privileges"),
+        ACL("propagate path users roles");
+
+        private final List<String> fieldNames;
+
+        EntryType(String fieldNames) {
+            this.fieldNames = List.of(fieldNames.split(" "));
+        }
+
+        /** The word that its lines begin with. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** The names of the fields that follow the word. */
+        public List<String> fieldNames() {
+            return fieldNames;
+        }
+
+        /** A line with these values; missing ones are empty. */
+        public String line(String... values) {
+            return word()
+                    + ":"
+                    + String.join(":", values)
+                    + ":".repeat(fieldNames.size() - values.length + 1);
+        }
+    }
+
+    /** A line, with those of its type's fields that it has. */
+    public record Entry(EntryType type, String line, List<Field> fields) {
+        public String id() {
+            return value("id");
+        }
+
+        /** The value of a field, with Proxmox's escapes; the empty text if it is missing. */
+        public String value(String field) {
+            int index = type.fieldNames.indexOf(field);
+            return index >= 0 && index < fields.size() ? fields.get(index).value() : "";
+        }
+
+        public List<String> items(String field) {
+            return SectionFile.items(value(field));
+        }
+
+        /** The line with another value in a field. */
+        public String with(String field, String value) {
+            int index = 1 + type.fieldNames.indexOf(field);
+            List<String> parts = new ArrayList<>(List.of(line.split(":", -1)));
+            while (parts.size() <= index + 1) {
+                parts.add("");
+            }
+            parts.set(index, value);
+            return String.join(":", parts);
+        }
+
+        /** Why Proxmox ignores it wherever it stands. */
+        private Optional<String> fault() {
+            if (type == EntryType.ACL) {
+                return ACL_PATH.matcher(value("path")).matches()
+                        ? Optional.empty()
+                        : Optional.of("an acl has one path, such as /vms/100");
+            }
+            if (type == EntryType.USER
+                    && !(USER_ID.matcher(id()).matches()
+                            && EXPIRY.matcher(value("expire")).matches())) {
+                return Optional.of("a user is user:NAME@REALM:ENABLED:EXPIRY:");
+            }
+            return id().isEmpty() ? Optional.of("it has no name") : Optional.empty();
+        }
+    }
+
+    /** The entry in a line; empty for a comment and for a malformed line. */
+    public static Optional<Entry> entryIn(String line) {
+        return split(line).filter(entry -> entry.fault().isEmpty());
+    }
+
+    private static Optional<Entry> split(String line) {
+        int end = endOfField(line, 0);
+        EntryType type = TYPES.get(line.substring(0, end).strip());
+        if (type == null) {
+            return Optional.empty();
+        }
+        List<Field> fields = new ArrayList<>();
+        for (int i = 0; i < type.fieldNames.size() && end < line.length(); i++) {
+            int start = end + 1;
+            end = endOfField(line, start);
+            fields.add(Field.stripped(type.fieldNames.get(i), line, start, end));
+        }
+        return Optional.of(new Entry(type, line, fields));
+    }
+
+    private static int endOfField(String line, int start) {
+        int colon = line.indexOf(':', start);
+        return colon < 0 ? line.length() : colon;
+    }
+
+    /** The entries of a file, in its order. */
+    public static List<Entry> read(String text) {
+        return read(text, Diagnostic.DISCARD);
+    }
+
+    public static List<Entry> read(String text, Consumer<Diagnostic> diagnostics) {
+        List<Entry> entries = new ArrayList<>();
+        Set<String> users = new HashSet<>();
+        int number = 0;
+        for (String line : text.split("\n", -1)) {
+            number++;
+            if (line.isBlank() || line.strip().startsWith("#")) {
+                continue;
+            }
+            Optional<Entry> entry = split(line);
+            Optional<String> fault =
+                    entry.isPresent()
+                            ? entry.get().fault()
+                            : Optional.of("it is no user, token, group, pool, role or acl");
+            if (fault.isPresent()) {
+                diagnostics.accept(Diagnostic.ignored(number, fault.get()));
+            } else {
+                entries.add(entry.get());
+                checkPlace(entry.get(), number, users).ifPresent(diagnostics);
+            }
+        }
+        return entries;
+    }
+
+    /** Checks an entry against the users above it, and adds a user to them. */
+    private static Optional<Diagnostic> checkPlace(Entry entry, int number, Set<String> users) {
+        if (entry.type == EntryType.USER && !users.add(entry.id())) {
+            return Optional.of(Diagnostic.definedTwice(number, entry.id()));
+        }
+        String owner = entry.id().split("!", 2)[0];
+        return entry.type == EntryType.TOKEN && !users.contains(owner) && !owner.equals(ROOT)
+                ? Optional.of(
+                        Diagnostic.ignored(number, "no line above it defines the user " + owner))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,103 @@
+package org.jpmxcfs.fuse.proxmox.author;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jpmxcfs.fuse.author.UserNames;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+
+/** Formats the authors of changes. Any thread may use it. */
+public final class AuthorText {
+    public static final String UNKNOWN = "-";
+
+    private final UserNames users = new UserNames();
+
+    /**
+     * An author as all interfaces print it: a user of Proxmox alone, and one of this machine with
+     * the program, such as {@code anna (vim)}.
+     */
+    public String forPeople(Author by) {
+        if (!by.isKnown()) {
+            return UNKNOWN;
+        }
+        String user = user(by);
+        boolean isTask = by.isTask() && !by.apiRequest().isEmpty();
+        String program = isTask ? by.apiRequest().split(" ", 2)[0] : by.program();
+        return user.equals(localUser(by)) ? user + " (" + Printable.name(program) + ")" : user;
+    }
+
+    /** For entries of the journal: user, program and process, such as {@code anna/vim[4711]}. */
+    public String withProcess(Author by) {
+        return by.isKnown()
+                ? user(by) + '/' + Printable.name(by.program()) + '[' + by.pid() + ']'
+                : UNKNOWN;
+    }
+
+    /**
+     * The user behind a change: that of the login, else that of Proxmox's API, else that of the
+     * program. A user of this machine is a name, or a number if this machine does not know it.
+     * Proxmox's services run as root, who has not made their changes: they are "HA" and "API".
+     */
+    public String user(Author by) {
+        if (by.isHa()) {
+            return "HA";
+        }
+        if (isForApi(by)) {
+            return by.apiUser().isEmpty() ? "API" : Printable.name(by.apiUser());
+        }
+        return localUser(by);
+    }
+
+    private static boolean isForApi(Author by) {
+        boolean isTask = !by.apiUser().isEmpty() || by.isTask();
+        return by.isApiWorker() || (isTask && by.loginUid() == Author.NO_LOGIN);
+    }
+
+    private String localUser(Author by) {
+        int person = by.person();
+        return users.of(person).orElseGet(() -> Integer.toUnsignedString(person));
+    }
+
+    /**
+     * Whether this is the name or number of the user, the user of Proxmox's API or its token, or
+     * the name of the program.
+     */
+    public boolean isOf(Author by, String name) {
+        if (!by.isKnown()) {
+            return false;
+        }
+        String apiUser = by.isHa() ? "" : Names.toText(by.apiUser());
+        boolean isLocal = !by.isHa() && !isForApi(by);
+        return name.equals(user(by))
+                || (isLocal && name.equals(Integer.toUnsignedString(by.person())))
+                || name.equals(apiUser)
+                || apiUser.startsWith(name + '!')
+                || apiUser.startsWith(name + '@')
+                || name.equals(Names.toText(by.program()));
+    }
+
+    /**
+     * Adds the field {@code by} with {@code uid}, {@code loginUid} (null without a login), {@code
+     * user}, {@code program} and {@code pid}, and with {@code apiUser} and {@code apiRequest} if
+     * they are known. Nothing is added for an unknown author.
+     */
+    public void put(ObjectNode object, Author by) {
+        if (!by.isKnown()) {
+            return;
+        }
+        ObjectNode author = object.putObject("by").put("uid", Integer.toUnsignedLong(by.uid()));
+        if (by.loginUid() == Author.NO_LOGIN) {
+            author.putNull("loginUid");
+        } else {
+            author.put("loginUid", Integer.toUnsignedLong(by.loginUid()));
+        }
+        author.put("user", user(by)).put("program", Names.toText(by.program()));
+        author.put("pid", by.pid());
+        if (!by.apiUser().isEmpty()) {
+            author.put("apiUser", Names.toText(by.apiUser()));
+            String request = Disclosure.WITHOUT_SECRETS.ofRequest(by.apiRequest());
+            author.put("apiRequest", Names.toText(request));
+        }
+    }
+}

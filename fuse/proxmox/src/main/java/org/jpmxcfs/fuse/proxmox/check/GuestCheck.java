@@ -1,0 +1,104 @@
+package org.jpmxcfs.fuse.proxmox.check;
+
+import static org.jpmxcfs.fuse.proxmox.check.ConfigFiles.STORAGES;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.check.GuestContext.Storage;
+import org.jpmxcfs.materializer.views.GuestType;
+
+/** Finds disks that a guest cannot reach, and what two guests have in common and must not. */
+final class GuestCheck {
+    private final GuestContext context;
+    private final Map<Possession, Set<String>> owners = new HashMap<>();
+    private final FaultList faults = new FaultList();
+
+    /** Two guests with one disk damage it; with one address they lose connections. */
+    private record Possession(FindingCode code, String words) {}
+
+    private GuestCheck(GuestContext context) {
+        this.context = context;
+    }
+
+    static List<ConfigFault> of(ConfigFiles files, GuestContext context) {
+        GuestCheck check = new GuestCheck(context);
+        files.guests().forEach(check::checkStorages);
+        files.guests().forEach(check::notePossessions);
+        check.owners.entrySet().stream()
+                .filter(owned -> owned.getValue().size() > 1)
+                .sorted(Comparator.comparing(owned -> owned.getKey().words()))
+                .forEach(owned -> check.addDuplicate(owned.getKey(), owned.getValue()));
+        return check.faults.toList();
+    }
+
+    private void checkStorages(GuestFacts guest) {
+        for (String id : guest.storages()) {
+            Storage storage = context.storages().get(id);
+            if (storage == null) {
+                continue;
+            }
+            if (!storage.isOn(guest.path().node())) {
+                add(guest, FindingCode.STORAGE_NOT_ON_NODE, id, "which its node does not have");
+            }
+            String content = guest.path().type() == GuestType.QEMU ? "images" : "rootdir";
+            if (!storage.isFor(content) && hasDiskOn(guest, id)) {
+                String reason = "whose content lacks %s, so it cannot start".formatted(content);
+                add(guest, FindingCode.STORAGE_WITHOUT_DISKS, id, reason);
+            }
+        }
+    }
+
+    private static boolean hasDiskOn(GuestFacts guest, String storage) {
+        return Disk.in(guest.devices()).stream()
+                .anyMatch(disk -> disk.isAttached() && disk.storage().equals(storage));
+    }
+
+    private void add(GuestFacts guest, FindingCode code, String storage, String reason) {
+        String path = guest.path().toString();
+        faults.add(
+                path,
+                code,
+                () ->
+                        new ConfigFault(
+                                code,
+                                Printable.path(path),
+                                "uses storage %s, %s".formatted(Printable.name(storage), reason),
+                                guest.id() + " " + storage,
+                                ConfigFiles.file(path).or(STORAGES::equals)));
+    }
+
+    private void notePossessions(GuestFacts guest) {
+        GuestFacts.Claims claims = guest.claims();
+        claims.cards()
+                .forEach(mac -> note(guest, FindingCode.DUPLICATE_MAC, "network card " + mac));
+        claims.uuids().forEach(uuid -> note(guest, FindingCode.DUPLICATE_UUID, "UUID " + uuid));
+        claims.hostDisks().forEach(disk -> note(guest, FindingCode.DUPLICATE_DISK, "disk " + disk));
+        for (String volume : claims.volumes()) {
+            Storage storage = context.storages().get(Disk.storageOf(volume));
+            String where =
+                    storage != null && storage.isShared() ? "" : " on " + guest.path().node();
+            note(guest, FindingCode.DUPLICATE_DISK, "disk " + volume + where);
+        }
+    }
+
+    private void note(GuestFacts guest, FindingCode code, String words) {
+        owners.computeIfAbsent(new Possession(code, words), key -> new TreeSet<>()).add(guest.id());
+    }
+
+    private void addDuplicate(Possession thing, Set<String> ids) {
+        String place = "guests " + String.join(", ", ids);
+        String text = "have the same " + Printable.name(thing.words());
+        Predicate<String> sources = ConfigFiles.guests(ids).or(STORAGES::equals);
+        faults.add(
+                place,
+                thing.code(),
+                () -> new ConfigFault(thing.code(), place, text, place + text, sources));
+    }
+}

@@ -1,0 +1,103 @@
+package org.jpmxcfs.fuse.proxmox.check;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jpmxcfs.fuse.status.StatusJson;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Content;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.TreeListener;
+
+/**
+ * The findings in the present tree, which monitoring asks for each minute. It keeps an {@link
+ * IncrementalCheck} up to date by the attributes of the files. Thread-safe.
+ */
+public final class TreeCheck {
+    private final Supplier<Tree> trees;
+    private final IncrementalCheck check;
+    private final AtomicBoolean wasReplaced = new AtomicBoolean();
+    private final TreeListener listener =
+            new TreeListener() {
+                @Override
+                public void replaced() {
+                    wasReplaced.set(true);
+                }
+            };
+    private Optional<Tree> followed = Optional.empty();
+    private Map<String, Attributes> checked = Map.of(); // by path
+    private long checkedVersion;
+
+    /**
+     * A check on the node with this name.
+     *
+     * @param trees gives the present tree, which need not be the same object each time
+     */
+    public TreeCheck(Supplier<Tree> trees, String node) {
+        this.trees = trees;
+        check = new IncrementalCheck(node);
+    }
+
+    /** The findings as JSON. */
+    public byte[] json() {
+        return StatusJson.bytes(ConfigCheck.Findings.of(faults()));
+    }
+
+    /** The present faults. Only the files that have changed since the last call are read. */
+    public synchronized List<ConfigFault> faults() {
+        Tree tree = trees.get();
+        if (!followed.equals(Optional.of(tree))) {
+            followed.ifPresent(former -> former.listeners().remove(listener));
+            tree.listeners().add(listener);
+            followed = Optional.of(tree);
+            wasReplaced.set(true);
+        }
+        // In the tree of another node, a file with the same attributes may have another content.
+        boolean areAllNew = wasReplaced.getAndSet(false);
+        long version = tree.version();
+        if (areAllNew || version != checkedVersion) {
+            update(tree, areAllNew);
+            checkedVersion = version;
+        }
+        return check.faults();
+    }
+
+    private void update(Tree tree, boolean areAllNew) {
+        Map<String, Attributes> present = new HashMap<>();
+        collect(tree, tree.root(), "", present);
+        for (String path : checked.keySet()) {
+            if (!present.containsKey(path)) {
+                check.update(path, Optional.empty());
+            }
+        }
+        present.forEach(
+                (path, file) -> {
+                    if (areAllNew || !file.equals(checked.get(path))) {
+                        check.update(path, content(tree, path, file));
+                    }
+                });
+        checked = present;
+    }
+
+    private static Optional<byte[]> content(Tree tree, String path, Attributes file) {
+        return ConfigFiles.isRead(path)
+                ? Optional.ofNullable(tree.contentOnce(file.inode())).map(Content::toBytes)
+                : Optional.of(new byte[0]);
+    }
+
+    private static void collect(
+            Tree tree, Attributes directory, String prefix, Map<String, Attributes> files) {
+        for (Attributes child : tree.list(directory.inode())) {
+            String path = prefix + child.name();
+            if (!child.isDirectory()) {
+                files.put(path, child);
+            } else if (!TreePaths.isPrivate(path)) {
+                collect(tree, child, path + '/', files);
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.Field;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.UserFile.Entry;
+import org.jpmxcfs.fuse.proxmox.UserFile.EntryType;
+import org.jpmxcfs.log.model.Names;
+
+/**
+ * A {@link UserFile}: each user, token, group, pool and role is an object. A line {@code acl} holds
+ * many permissions, which Proxmox regroups at each save.
+ */
+final class AccessForm implements FileForm {
+    static final String NOT_PROPAGATED = "no-propagate";
+
+    private static final Map<EntryType, ObjectKind> KINDS =
+            Map.of(
+                    EntryType.USER, ObjectKind.USER,
+                    EntryType.TOKEN, ObjectKind.TOKEN,
+                    EntryType.GROUP, ObjectKind.GROUP,
+                    EntryType.POOL, ObjectKind.POOL,
+                    EntryType.ROLE, ObjectKind.ROLE,
+                    EntryType.ACL, ObjectKind.PERMISSION);
+
+    private static final Set<String> ESCAPED = Set.of("firstname", "lastname", "comment");
+    private static final int GRANTS_PER_LINE_MAX = 10_000;
+
+    @Override
+    public Found read(List<String> lines) {
+        Found found = new Found();
+        long grantCount = 0;
+        for (String text : lines) {
+            Optional<Entry> entry = UserFile.entryIn(text);
+            if (entry.isEmpty()) {
+                if (!text.isBlank()) {
+                    found.otherLines.add(text);
+                }
+            } else if (entry.get().type() != EntryType.ACL) {
+                readFields(entry.get(), found.define(keyOf(entry.get())));
+            } else {
+                Grants grants = Grants.of(entry.get());
+                grantCount += grants.count();
+                if (grants.count() > GRANTS_PER_LINE_MAX || grantCount > SETTINGS_MAX) {
+                    found.isTooLarge = true;
+                    break;
+                }
+                grants.addTo(found);
+            }
+        }
+        return found;
+    }
+
+    /** A line {@code acl}, which grants each of its roles to each of its users. */
+    private record Grants(
+            boolean isPropagated, String path, List<String> users, List<String> roles) {
+        static Grants of(Entry acl) {
+            return new Grants(
+                    !Set.of("", "0").contains(acl.value("propagate")),
+                    normalized(acl.value("path")),
+                    acl.items("users").stream().map(Names::toText).toList(),
+                    acl.items("roles").stream().map(Names::toText).toList());
+        }
+
+        /** The path with one slash before each of its parts, as Proxmox writes it. */
+        private static String normalized(String path) {
+            return Stream.of(path.split("/", -1))
+                    .filter(part -> !part.isEmpty())
+                    .collect(Collectors.joining("/", "/", ""));
+        }
+
+        long count() {
+            return (long) users.size() * roles.size();
+        }
+
+        void addTo(Found found) {
+            for (String user : users) {
+                ObjectKey key = new ObjectKey(ObjectKind.PERMISSION, path + " " + user);
+                for (String role : roles) {
+                    found.define(key)
+                            .put(role, isPropagated ? ConfigObject.PROPAGATED : NOT_PROPAGATED);
+                }
+            }
+        }
+
+        /** Lines that grant the same, but for one role of one user. */
+        List<String> without(String user, String role) {
+            return Stream.of(
+                            new Grants(isPropagated, path, except(users, user), roles),
+                            new Grants(isPropagated, path, List.of(user), except(roles, role)))
+                    .filter(rest -> rest.count() > 0)
+                    .map(Grants::line)
+                    .toList();
+        }
+
+        private static List<String> except(List<String> items, String item) {
+            return items.stream().filter(other -> !other.equals(item)).toList();
+        }
+
+        String line() {
+            String flag = isPropagated ? "1" : "0";
+            return Names.ofText(
+                    EntryType.ACL.line(
+                            flag, path, String.join(",", users), String.join(",", roles)));
+        }
+    }
+
+    private static ObjectKey keyOf(Entry entry) {
+        return new ObjectKey(KINDS.get(entry.type()), Names.toText(entry.id()));
+    }
+
+    private static EntryType typeOf(ObjectKey key) {
+        return Stream.of(EntryType.values())
+                .filter(type -> KINDS.get(type) == key.kind())
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("user.cfg has no " + key));
+    }
+
+    private static void readFields(Entry entry, Map<String, String> settings) {
+        for (Field field : entry.fields().subList(1, entry.fields().size())) {
+            String value = field.value();
+            if (!value.isEmpty()) {
+                settings.put(
+                        field.name(),
+                        ESCAPED.contains(field.name())
+                                ? Escapes.decode(value)
+                                : Names.toText(value));
+            }
+        }
+    }
+
+    @Override
+    public void set(
+            List<String> lines,
+            List<String> model,
+            ObjectKey key,
+            String setting,
+            Optional<String> value) {
+        EntryType type = typeOf(key);
+        if (type == EntryType.ACL) {
+            setRole(lines, key, setting, value);
+            return;
+        }
+        if (type.fieldNames().indexOf(setting) < 1) {
+            throw new IllegalArgumentException(key + " cannot have the setting " + setting);
+        }
+        int place = placeOf(lines, key);
+        String text = value.orElse("");
+        String written = ESCAPED.contains(setting) ? Escapes.encode(text) : Names.ofText(text);
+        lines.set(place, UserFile.entryIn(lines.get(place)).orElseThrow().with(setting, written));
+    }
+
+    private static void setRole(
+            List<String> lines, ObjectKey key, String role, Optional<String> value) {
+        int blank = key.name().indexOf(' ');
+        String path = key.name().substring(0, Math.max(blank, 0));
+        String user = key.name().substring(blank + 1);
+        for (int i = lines.size() - 1; i >= 0; i--) {
+            Optional<Grants> granting =
+                    UserFile.entryIn(lines.get(i))
+                            .filter(entry -> entry.type() == EntryType.ACL)
+                            .map(Grants::of)
+                            .filter(it -> it.path.equals(path) && it.users.contains(user))
+                            .filter(it -> it.roles.contains(role));
+            if (granting.isPresent()) {
+                lines.remove(i);
+                lines.addAll(i, granting.get().without(user, role));
+            }
+        }
+        if (value.isPresent()) {
+            boolean isPropagated = !value.get().equals(NOT_PROPAGATED);
+            insert(
+                    lines,
+                    EntryType.ACL,
+                    new Grants(isPropagated, path, List.of(user), List.of(role)).line());
+        }
+    }
+
+    @Override
+    public void add(List<String> lines, ConfigObject object) {
+        EntryType type = typeOf(object.key());
+        insert(lines, type, type.line(Names.ofText(object.key().name())));
+    }
+
+    /** Proxmox ignores a line that names a user, group or role which is defined below it. */
+    private static void insert(List<String> lines, EntryType type, String text) {
+        int place = lines.size();
+        while (place > 0
+                && UserFile.entryIn(lines.get(place - 1))
+                        .filter(entry -> entry.type().compareTo(type) <= 0)
+                        .isEmpty()) {
+            place--;
+        }
+        lines.add(place, text);
+    }
+
+    @Override
+    public void remove(List<String> lines, ObjectKey key) {
+        lines.remove(placeOf(lines, key));
+    }
+
+    private static int placeOf(List<String> lines, ObjectKey key) {
+        return IntStream.range(0, lines.size())
+                .filter(
+                        i ->
+                                UserFile.entryIn(lines.get(i))
+                                        .map(AccessForm::keyOf)
+                                        .equals(Optional.of(key)))
+                .findFirst()
+                .orElseThrow(() -> FileForm.cannotHold(key));
+    }
+}

@@ -1,0 +1,89 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.proxmox.Field;
+import org.jpmxcfs.fuse.proxmox.FirewallFile;
+import org.jpmxcfs.fuse.proxmox.FirewallLine;
+import org.jpmxcfs.log.model.Names;
+
+/**
+ * A {@link FirewallFile}. Each option and each alias is a setting. All rules of a section are one
+ * setting, because their order matters. The members of an IP set are one, too.
+ */
+final class FirewallForm extends BlockForm {
+    static final String RULES = "rules";
+    static final String MEMBERS = "members";
+    static final String COMMENT = "comment";
+
+    private final ObjectKey firewall;
+
+    FirewallForm(ObjectKey firewall) {
+        this.firewall = firewall;
+    }
+
+    @Override
+    Optional<ObjectKey> headless() {
+        return Optional.empty();
+    }
+
+    @Override
+    Optional<ConfigObject> readHeader(String line) {
+        return FirewallLine.headerIn(line.strip())
+                .map(
+                        header -> {
+                            String comment = Names.toText(FirewallLine.of(line).comment());
+                            return new ConfigObject(
+                                    firewall.withSection(Names.toText(header.section())),
+                                    comment.isEmpty() ? Map.of() : Map.of(COMMENT, comment));
+                        });
+    }
+
+    @Override
+    String writeHeader(ConfigObject object) {
+        String section = object.key().section();
+        String header =
+                object.key().isImplicit()
+                        ? section.toUpperCase(Locale.ROOT)
+                        : section.replaceFirst("^ipset", "IPSET");
+        return Names.ofText("[" + header + "]")
+                + object.setting(COMMENT).map(text -> " # " + Names.ofText(text)).orElse("");
+    }
+
+    @Override
+    boolean isInHeader(ObjectKey key, String setting) {
+        return !key.isImplicit() && setting.equals(COMMENT);
+    }
+
+    @Override
+    Optional<Setting> readSetting(ObjectKey key, String line) {
+        String text = Names.toText(line.strip());
+        if (text.startsWith("#") || text.startsWith("[")) {
+            return Optional.empty();
+        }
+        String list = key.section().startsWith(FirewallLine.IPSET) ? MEMBERS : RULES;
+        Optional<Field> field =
+                switch (key.section()) {
+                    case FirewallLine.OPTIONS -> FirewallLine.optionIn(text);
+                    case FirewallLine.ALIASES -> FirewallLine.aliasIn(text);
+                    default -> Optional.of(new Field(list, text, 0));
+                };
+        return field.map(found -> new Setting(found.name(), found.value()));
+    }
+
+    @Override
+    String writeSetting(ObjectKey key, Setting setting) {
+        return Names.ofText(
+                switch (key.section()) {
+                    case FirewallLine.OPTIONS -> setting.name() + ": " + setting.value();
+                    case FirewallLine.ALIASES -> setting.name() + " " + setting.value();
+                    default -> setting.value();
+                });
+    }
+
+    @Override
+    boolean isContinued(ObjectKey key, String setting) {
+        return ValueForm.of(key.kind(), setting).hasLines();
+    }
+}

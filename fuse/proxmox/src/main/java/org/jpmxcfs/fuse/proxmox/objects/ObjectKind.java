@@ -1,0 +1,87 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The kinds of objects. Their labels are shown to people, stored, and part of JSON. */
+public enum ObjectKind {
+    VM("vm"),
+    CONTAINER("ct"),
+    GUEST_FIREWALL("guest-firewall"),
+    NODE_FIREWALL("node-firewall"),
+    CLUSTER_FIREWALL("firewall"),
+    DATACENTER("datacenter"),
+    NODE("node"),
+    USER("user"),
+    TOKEN("token"),
+    GROUP("group"),
+    POOL("pool"),
+    ROLE("role"),
+    /** Named {@code PATH USER}; has a setting for each role that the user has on the path. */
+    PERMISSION("permission"),
+    STORAGE("storage", "storage.cfg"),
+    JOB("job", "jobs.cfg"),
+    REPLICATION("replication", "replication.cfg"),
+    HA_RESOURCE("ha", "ha/resources.cfg"),
+    HA_GROUP("ha-group", "ha/groups.cfg"),
+    HA_RULE("ha-rule", "ha/rules.cfg"),
+    ZONE("zone", "sdn/zones.cfg"),
+    VNET("vnet", "sdn/vnets.cfg"),
+    SUBNET("subnet", "sdn/subnets.cfg"),
+    SDN_CONTROLLER("sdn-controller", "sdn/controllers.cfg"),
+    IPAM("ipam", "sdn/ipams.cfg"),
+    SDN_DNS("sdn-dns", "sdn/dns.cfg"),
+    FABRIC("fabric", "sdn/fabrics.cfg"),
+    REALM("realm", "domains.cfg"),
+    NOTIFICATION("notification", "notifications.cfg"),
+    METRIC_SERVER("metric-server", "status.cfg"),
+    PCI_MAPPING("pci-mapping", "mapping/pci.cfg"),
+    USB_MAPPING("usb-mapping", "mapping/usb.cfg"),
+    DIRECTORY_MAPPING("dir-mapping", "mapping/directory.cfg"),
+    CPU_MODEL("cpu-model", "virtual-guest/cpu-models.conf"),
+    /** A file that has no objects. Its name is its path. */
+    FILE("file");
+
+    private final String label;
+    private final String sectionFile; // the file with a section for each; empty if there is none
+
+    ObjectKind(String label) {
+        this(label, "");
+    }
+
+    ObjectKind(String label, String sectionFile) {
+        this.label = label;
+        this.sectionFile = sectionFile;
+    }
+
+    public String label() {
+        return label;
+    }
+
+    public boolean isGuest() {
+        return this == VM || this == CONTAINER;
+    }
+
+    public boolean isFirewall() {
+        return this == GUEST_FIREWALL || this == NODE_FIREWALL || this == CLUSTER_FIREWALL;
+    }
+
+    public static Optional<ObjectKind> ofLabel(String label) {
+        return Stream.of(values()).filter(kind -> kind.label.equals(label)).findFirst();
+    }
+
+    /** The paths of the files that have a section for each object. */
+    public static List<String> sectionFiles() {
+        return Stream.of(values())
+                .map(kind -> kind.sectionFile)
+                .filter(path -> !path.isEmpty())
+                .toList();
+    }
+
+    static Optional<ObjectKind> ofSectionFile(String path) {
+        return Stream.of(values())
+                .filter(kind -> !path.isEmpty() && kind.sectionFile.equals(path))
+                .findFirst();
+    }
+}

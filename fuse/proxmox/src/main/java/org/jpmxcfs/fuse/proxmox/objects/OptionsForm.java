@@ -1,0 +1,102 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.proxmox.Field;
+import org.jpmxcfs.fuse.proxmox.OptionsFile;
+import org.jpmxcfs.log.model.Names;
+
+/** An {@link OptionsFile}: a guest with its sections, a node or the datacenter. */
+final class OptionsForm extends BlockForm {
+    private static final String SPECIAL = "special:";
+    private static final String ENVIRONMENT = "lxc.environment";
+
+    private final ObjectKey object;
+    private final OptionsFile reader;
+
+    OptionsForm(ObjectKey object) {
+        this.object = object;
+        this.reader = object.kind().isGuest() ? OptionsFile.GUEST : OptionsFile.HOST;
+    }
+
+    @Override
+    Optional<ObjectKey> headless() {
+        return Optional.of(object);
+    }
+
+    @Override
+    Optional<ConfigObject> readHeader(String line) {
+        return reader.headerIn(line).map(Names::toText).map(this::sectionNamed);
+    }
+
+    private ConfigObject sectionNamed(String name) {
+        String section = name.startsWith(SPECIAL) ? name : ObjectKey.SNAPSHOT + name;
+        boolean isPending = name.equalsIgnoreCase(pendingHeader());
+        ObjectKey key = object.withSection(isPending ? ObjectKey.PENDING : section);
+        return new ConfigObject(key, Map.of());
+    }
+
+    @Override
+    String writeHeader(ConfigObject part) {
+        ObjectKey key = part.key();
+        String name = key.section().substring(key.isSnapshot() ? ObjectKey.SNAPSHOT.length() : 0);
+        boolean isPending = key.section().equals(ObjectKey.PENDING);
+        return "[" + (isPending ? pendingHeader() : Names.ofText(name)) + "]";
+    }
+
+    private String pendingHeader() {
+        return object.kind() == ObjectKind.VM ? "PENDING" : "pve:pending";
+    }
+
+    @Override
+    boolean isInHeader(ObjectKey key, String setting) {
+        return false;
+    }
+
+    @Override
+    Optional<Setting> readSetting(ObjectKey key, String line) {
+        return reader.descriptionIn(line)
+                .map(text -> new Setting(ConfigObject.DESCRIPTION, Escapes.decode(text)))
+                .or(() -> reader.settingIn(line).map(OptionsForm::settingOf));
+    }
+
+    private static Setting settingOf(Field field) {
+        String name = field.name();
+        if (name.equals(ConfigObject.DESCRIPTION)) {
+            return new Setting(name, Escapes.decode(field.value()));
+        }
+        String value = Names.toText(field.value());
+        return name.startsWith(OptionsFile.RAW_PREFIX) && !name.startsWith(ENVIRONMENT)
+                ? new Setting(ConfigObject.RAW_LINES, name + (value.isEmpty() ? ":" : ": " + value))
+                : new Setting(name, value);
+    }
+
+    @Override
+    String writeSetting(ObjectKey key, Setting setting) {
+        return switch (setting.name()) {
+            case ConfigObject.DESCRIPTION -> "#" + Escapes.encode(setting.value());
+            case ConfigObject.RAW_LINES -> Names.ofText(setting.value());
+            default -> Names.ofText(setting.name() + ": " + setting.value());
+        };
+    }
+
+    @Override
+    boolean isContinued(ObjectKey key, String setting) {
+        return setting.equals(ConfigObject.DESCRIPTION)
+                || ValueForm.of(key.kind(), setting) == ValueForm.LINES;
+    }
+
+    @Override
+    boolean isBefore(String setting, String other) {
+        return rank(setting) == rank(other)
+                ? !setting.startsWith(OptionsFile.RAW_PREFIX) && setting.compareTo(other) < 0
+                : rank(setting) < rank(other);
+    }
+
+    private static int rank(String setting) {
+        if (setting.equals(ConfigObject.DESCRIPTION)) {
+            return 0;
+        }
+        return setting.startsWith(OptionsFile.RAW_PREFIX) ? 2 : 1;
+    }
+}

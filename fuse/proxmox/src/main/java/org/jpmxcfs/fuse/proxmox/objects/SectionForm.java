@@ -1,0 +1,65 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import static org.jpmxcfs.fuse.proxmox.SectionFile.BYTE_ORDER_MARK;
+
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.log.model.Names;
+
+/** A {@link SectionFile}: each section is an object, and its type is a setting. */
+final class SectionForm extends BlockForm {
+    private final String path;
+    private final ObjectKind kind;
+
+    SectionForm(String path, ObjectKind kind) {
+        this.path = path;
+        this.kind = kind;
+    }
+
+    @Override
+    Optional<ObjectKey> headless() {
+        return Optional.empty();
+    }
+
+    @Override
+    Optional<ConfigObject> readHeader(String line) {
+        int start = line.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
+        return SectionFile.headerIn(path, line.substring(start))
+                .map(
+                        header ->
+                                new ConfigObject(
+                                        new ObjectKey(kind, Names.toText(header.value())),
+                                        header.name().isEmpty()
+                                                ? Map.of()
+                                                : Map.of(ConfigObject.TYPE, header.name())));
+    }
+
+    @Override
+    String writeHeader(ConfigObject object) {
+        String type = object.setting(ConfigObject.TYPE).map(name -> name + ": ").orElse("");
+        return Names.ofText(type + object.key().name());
+    }
+
+    @Override
+    boolean isInHeader(ObjectKey key, String setting) {
+        return setting.equals(ConfigObject.TYPE);
+    }
+
+    @Override
+    Optional<Setting> readSetting(ObjectKey key, String line) {
+        return SectionFile.propertyIn(line)
+                .map(one -> new Setting(Names.toText(one.name()), Names.toText(one.value())));
+    }
+
+    @Override
+    String writeSetting(ObjectKey key, Setting setting) {
+        return Names.ofText("\t" + setting.name() + " " + setting.value()).stripTrailing();
+    }
+
+    /** Each plugin of Proxmox decides which of its properties may be there several times. */
+    @Override
+    boolean isContinued(ObjectKey key, String setting) {
+        return true;
+    }
+}

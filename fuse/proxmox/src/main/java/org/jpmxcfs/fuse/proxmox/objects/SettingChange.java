@@ -1,0 +1,48 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A setting that differs between two versions. A value is empty where it is not set. */
+public record SettingChange(
+        String name, ValueForm form, Optional<String> before, Optional<String> after) {
+
+    /** The items that only the later value has. */
+    public List<String> added() {
+        return onlyIn(after, before);
+    }
+
+    /** The items that only the earlier value has. */
+    public List<String> removed() {
+        return onlyIn(before, after);
+    }
+
+    /** Its name; for {@link ConfigObject#RAW_LINES} also those of the lines that came or went. */
+    public Stream<String> names() {
+        if (!name.equals(ConfigObject.RAW_LINES)) {
+            return Stream.of(name);
+        }
+        Stream<String> lines = Stream.concat(added().stream(), removed().stream());
+        return Stream.concat(Stream.of(name), lines.map(line -> line.split(":", 2)[0]));
+    }
+
+    private List<String> onlyIn(Optional<String> value, Optional<String> other) {
+        Map<String, Integer> unmatched = new HashMap<>(); // a line may be there several times
+        items(other).forEach(item -> unmatched.merge(item, 1, Integer::sum));
+        List<String> only = new ArrayList<>();
+        for (String item : items(value)) {
+            if (unmatched.merge(item, -1, Integer::sum) < 0) {
+                only.add(item);
+            }
+        }
+        return only;
+    }
+
+    private List<String> items(Optional<String> value) {
+        return value.map(form::items).orElse(List.of());
+    }
+}

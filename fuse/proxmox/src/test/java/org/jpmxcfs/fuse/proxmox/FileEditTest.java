@@ -1,0 +1,88 @@
+package org.jpmxcfs.fuse.proxmox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.jpmxcfs.fuse.files.ClusterLock;
+import org.jpmxcfs.fuse.files.MountedFiles;
+import org.jpmxcfs.fuse.machine.KeptFiles;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FileEditTest {
+    @TempDir Path tree;
+    private MountedFiles files;
+
+    @BeforeEach
+    void mount() {
+        files = new MountedFiles(tree);
+    }
+
+    @Test
+    void shouldBeNeededUntilItIsCarriedOut() throws IOException {
+        FileEdit edit = writing("ha/rules.cfg", "new");
+        assertTrue(edit.isNeeded(files));
+
+        edit.carryOut(files, false);
+
+        assertEquals("new", Files.readString(tree.resolve("ha/rules.cfg")));
+        assertFalse(edit.isNeeded(files));
+    }
+
+    @Test
+    void shouldCreateNoEmptyFile() throws IOException {
+        writing("jobs.cfg", "").carryOut(files, false);
+
+        assertFalse(Files.exists(tree.resolve("jobs.cfg")));
+    }
+
+    @Test
+    void shouldKeepCopiesOnlyOfFilesThatChange(@TempDir Path machine) throws IOException {
+        Files.writeString(tree.resolve("same"), "old");
+        Files.writeString(tree.resolve("changed"), "old");
+        KeptFiles kept = new KeptFiles(machine, Instant.EPOCH);
+
+        FileEdit.carryOut(
+                List.of(writing("same", "old"), writing("changed", "new"), writing("made", "new")),
+                files,
+                false,
+                kept);
+
+        Path copies = kept.directory().resolve("etc/pve");
+        assertEquals(List.of("changed"), new MountedFiles(copies).list(""));
+        assertEquals("old", Files.readString(copies.resolve("changed")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storage.cfg, true, true",
+        "corosync.conf, true, true",
+        "storage.cfg, false, false",
+        "notes.txt, true, false",
+    })
+    void shouldHoldTheLockOfAFileOfTheClusterOnlyIfOthersMayWrite(
+            String path, boolean isShared, boolean isLocked) throws IOException {
+        Path lock = tree.resolve(TreePaths.LOCKS).resolve(ClusterLock.nameFor(path));
+
+        FileEdit.of(path, "", present -> Names.toBytes("locked: " + Files.exists(lock)))
+                .carryOut(files, isShared);
+
+        assertEquals("locked: " + isLocked, Files.readString(tree.resolve(path)));
+        assertFalse(Files.exists(lock));
+    }
+
+    private static FileEdit writing(String path, String text) {
+        return FileEdit.of(path, "", present -> Names.toBytes(text));
+    }
+}

@@ -1,0 +1,123 @@
+package org.jpmxcfs.fuse.proxmox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretSettingsTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cipassword: SECRET",
+                "cipassword:SECRET\r",
+                "#cipassword: SECRET",
+                "lxc.environment.runtime: SECRET",
+                "lxc.environment = SECRET",
+                "\tclient-key SECRET",
+                "        token SECRET",
+                "\tkey SECRET",
+                "\tpassword SECRET",
+                "\ttfa id=7,key=SECRET,type=yubico",
+                "http_proxy: http://anna:SECRET@proxy.example:3128/",
+                "user:anna@pve:1:0:Anna::anna@example.org::SECRET:",
+                "user:anna@pve:1:0::::first password%3A SECRET:x:",
+                "lxc.environment.hooks: TOKEN=SECRET",
+                "lxc.environment.runtime: MODE=SECRET",
+                "\ttruenas_password SECRET",
+                "\ttruenas_apikey SECRET",
+                "\ttruenas_secret SECRET",
+                "\tontap-password SECRET",
+                "\tAPI_Token SECRET",
+                "#\tapi_key SECRET",
+                "\totel-headers SECRET",
+                "\toptions vers=3,password=SECRET,domain=a",
+                "\turl https://chat.example.org/SECRET",
+                "\turl https://chat.example.org?SECRET",
+                "\theader name=Authorization,value=SECRET",
+                "\tbody SECRET",
+                "\tserver https://anna:SECRET@example.org/api",
+                "args: -spice port=1,password=SECRET -object secret,id=a,data=SECRET,format=raw",
+                "args: -drive file=iscsi://anna%SECRET@example.org/iqn/1",
+                "entrypoint: /bin/app --api-key SECRET --verbose",
+                "device pdu fence_apc username=f password=SECRET plug=2",
+                "device pdu fence_apc passwd=\"SECRET\" plug=2",
+                "\trgw_keystone_admin_password = SECRET",
+                "device pdu fence_apc password= \tSECRET",
+                "rgw keystone admin password = SECRET",
+                "#Login of the shop, password%3A SECRET",
+                "{\"url\":1,\"token\":\"SECRET\",\"ttl\":5}",
+                "memory: 512\0cipassword: SECRET\0cores: 2"
+            })
+    void shouldMaskTheSecretAndNothingElse(String form) {
+        String text = "name: web\n" + form.replace("SECRET", "pa$1\\s@s\u0085w") + "\n\n";
+
+        assertEquals(
+                "name: web\n" + form.replace("SECRET", SecretSettings.MASK) + "\n\n",
+                SecretSettings.masked(text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "keyboard: de",
+                "\tkeyboard de",
+                "sshkeys: ssh-ed25519%20AAAA",
+                "\tcertkey /etc/ssl/ldap.key",
+                "\ttfa type=oath",
+                "features: keyctl=1,nesting=1",
+                "efidisk0: local:vm-1-disk-0,pre-enrolled-keys=1,size=4M",
+                "args: -vnc 0.0.0.0:77,password=on -cpu host,hv_passthrough",
+                "  token: 3000",
+                "\tkeyring = /etc/pve/priv/$cluster.$name.keyring",
+                "\tpassword_file /root/nas",
+                "\turl https://chat.example.org/",
+                "\tissuer-url https://sso.example.org:8443/realms/pve?login=a@b",
+                "# Keycloak and its database",
+                "nfs: keystore",
+                "token:anna@pve!ci:0:1::",
+                "http_proxy: http://proxy.example:3128/",
+                "http_proxy: http://anna@proxy.example:3128/",
+                "user:anna@pve:1:0:::::x:",
+                "user:anna@pve:1:0:::::x!oath:",
+                "user:anna@pve:1:0::::::"
+            })
+    void shouldLeaveALineWithoutASecret(String line) {
+        assertEquals(line, SecretSettings.masked(line));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,b", "a b", "a=b", "YQ==", "a;b c", "\"a plug=b\"", "'a\\' -b'"})
+    void shouldMaskAllOfASecretThatContainsSeparators(String secret) {
+        String masked = SecretSettings.masked("device pdu apc password=" + secret + " plug=2");
+
+        assertEquals("device pdu apc password=********** plug=2", masked.replaceAll("[\"']", ""));
+        assertEquals("\tapikey **********", SecretSettings.masked("\tapikey " + secret));
+    }
+
+    @Test
+    void shouldMaskEachLineOfARepeatedSetting() {
+        assertEquals(
+                "MODE=**********\nTZ=**********",
+                SecretSettings.maskedValue("lxc.environment.runtime", "MODE=a\nTZ=UTC"));
+    }
+
+    @Test
+    void shouldJudgeASettingByItsNameAndValue() {
+        assertTrue(SecretSettings.isSecret("http_proxy", "http://anna:pw@proxy:3128"));
+        assertFalse(SecretSettings.isSecret("http_proxy", "http://proxy:3128"));
+        assertFalse(SecretSettings.isSecret("memory", "512"));
+    }
+
+    @Test
+    void shouldMaskAContentAndLeaveTheValueOfAnotherSetting() {
+        assertEquals(
+                "cipassword: " + SecretSettings.MASK + "\n",
+                Names.ofBytes(SecretSettings.masked(Names.toBytes("cipassword: made-up\n"))));
+        assertEquals("512", SecretSettings.maskedValue("memory", "512"));
+    }
+}

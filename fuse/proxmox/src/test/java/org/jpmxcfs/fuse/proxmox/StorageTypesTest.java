@@ -1,0 +1,28 @@
+package org.jpmxcfs.fuse.proxmox;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StorageTypesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "nfs: s, true",
+        "nfs: s;content images, true",
+        "nfs: s;content rootdir, true",
+        "nfs: s;content iso, false",
+        "pbs: s, false",
+        "lvm: s, false",
+        "lvm: s;shared 0, false",
+        "lvm: s;shared 1, true",
+        "lvm: s;shared, true",
+    })
+    void shouldCallAStorageSharedIfSeveralNodesSeeItsDisks(String section, boolean isShared) {
+        SectionFile file =
+                SectionFile.of(
+                        "storage.cfg", section.replace(";", "\n\t") + "\n", Diagnostic.DISCARD);
+
+        assertEquals(isShared, StorageTypes.isShared(file.sections().get(0)));
+    }
+}

@@ -1,0 +1,60 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DisclosureTest {
+    /** A star stands for the mask. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    VM               | memory           | 512                 | 512                 | 512
+                    VM               | args             | -k de               | -k de               | *
+                    VM               | description      | cipassword: a       | cipassword: *       | *
+                    VM               | scsi0            | iscsi://u%a@nas/1   | iscsi://u%*@nas/1   | iscsi://u%*@nas/1
+                    CONTAINER        | lxc.environment  | MODE=a              | MODE=*              | *
+                    STORAGE          | content          | iso                 | iso                 | iso
+                    STORAGE          | truenas_password | a                   | *                   | *
+                    STORAGE          | truenas_login    | a                   | a                   | *
+                    USER             | comment          | a                   | a                   | *
+                    PERMISSION       | TokenAdmin       | propagate           | propagate           | propagate
+                    CLUSTER_FIREWALL | keyserver        | 10.0.0.1            | 10.0.0.1            | 10.0.0.1
+                    CLUSTER_FIREWALL | rules            | IN DROP # x, psk: a | IN DROP # x, psk: * | IN DROP
+                    """)
+    void shouldShowLessOfWhatLeavesTheNode(
+            ObjectKind kind, String setting, String value, String onTheNode, String outside) {
+        assertEquals(
+                onTheNode.replace("*", SecretSettings.MASK),
+                Disclosure.WITHOUT_SECRETS.of(kind, setting, value));
+        assertEquals(
+                outside.replace("*", SecretSettings.MASK),
+                Disclosure.HARMLESS.of(kind, setting, value));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    -delete ide2 -force 1                   | -delete ide2 -force 1                 | -delete ide2 -force 1
+                    -cores 4 -description a -name b         | -cores 4 -description a -name b       | -cores 4 -description *
+                    -agent  -args -name a                   | -agent  -args -name a                 | -agent  -args *
+                    -args -object secret,data=a -cores 4    | -args -object secret,data=* -cores 4  | -args *
+                    -description password: a                | -description password: *              | -description *
+                    """)
+    void shouldHideTheValuesInARequest(String parameters, String onTheNode, String harmless) {
+        String start = "update VM 100: ";
+
+        assertEquals(
+                start + onTheNode.replace("*", SecretSettings.MASK),
+                Disclosure.WITHOUT_SECRETS.ofRequest(start + parameters));
+        assertEquals(
+                start + harmless.replace("*", SecretSettings.MASK),
+                Disclosure.HARMLESS.ofRequest(start + parameters));
+    }
+}

@@ -1,0 +1,174 @@
+package org.jpmxcfs.fuse.it;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Workplace;
+
+/** A file system of its own in a file, which can be filled, frozen, and lose its power. */
+public final class LoopDisk implements AutoCloseable {
+    private static final Path MKFS_DIRECTORY = Path.of("/usr/sbin");
+
+    /** Kinds that Proxmox nodes have their data on. */
+    enum Kind {
+        EXT4("-q", "-F"),
+        XFS("-q", "-f");
+
+        private final String[] options;
+
+        Kind(String... options) {
+            this.options = options;
+        }
+
+        private String program() {
+            return "mkfs." + name().toLowerCase(Locale.ROOT);
+        }
+
+        private void require() {
+            if (!Files.isExecutable(MKFS_DIRECTORY.resolve(program()))) {
+                Workplace.skip("tests of disks need " + program());
+            }
+            // It may name one that this container cannot see.
+            if (CommandRun.of("sh", "-c", "test -b \"$(losetup --find)\"").status() != 0) {
+                Workplace.skip("tests of disks need loop devices, which this container lacks");
+            }
+        }
+    }
+
+    private final Path image;
+    private final Path mount;
+    private Process freezer; // of the last freeze
+
+    private LoopDisk(Path image, Path mount) {
+        this.image = image;
+        this.mount = mount;
+    }
+
+    /**
+     * Makes one of this many bytes and mounts it; where this cannot be done the test is skipped.
+     */
+    static LoopDisk make(Kind kind, long bytes, Path image, Path mount) throws IOException {
+        kind.require();
+        Files.deleteIfExists(image); // who has the old one mounted somewhere keeps that
+        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+            file.setLength(0);
+            file.setLength(bytes);
+        }
+        // The variables let mkfs.xfs make one that is smaller than people should have.
+        List<String> small = List.of("env", "TEST_DIR=1", "TEST_DEV=1", "QA_CHECK_FS=1");
+        List<String> command = new ArrayList<>(small);
+        command.add(MKFS_DIRECTORY.resolve(kind.program()).toString());
+        command.addAll(List.of(kind.options));
+        command.add(image.toString());
+        CommandRun.of(CommandRun.LIMIT, command).requireSuccess();
+        LoopDisk disk = new LoopDisk(image, mount);
+        disk.mount("loop");
+        return disk;
+    }
+
+    /** Moves the files of a directory to a new ext4, which is mounted in its place. */
+    public static LoopDisk under(Path directory, long bytes) throws IOException {
+        Path old =
+                Files.move(directory, directory.resolveSibling(directory.getFileName() + ".old"));
+        Path image = directory.resolveSibling(directory.getFileName() + ".img");
+        LoopDisk disk = make(Kind.EXT4, bytes, image, Files.createDirectory(directory));
+        CommandRun.of("cp", "-a", old + "/.", directory.toString()).requireSuccess();
+        return disk;
+    }
+
+    /**
+     * Lets all writes wait until {@link #thaw}, or the end of this process: one that writes to a
+     * frozen disk cannot be killed.
+     */
+    public void freeze() {
+        String script =
+                "fsfreeze --freeze \"$0\" && echo && { read -r _; fsfreeze --unfreeze \"$0\"; }";
+        // Without the variable and in a session of its own, it outlasts the clean-up of bench/run.
+        ProcessBuilder command = new ProcessBuilder("setsid", "sh", "-c", script, mount.toString());
+        command.environment().remove("TMPDIR");
+        try {
+            freezer = command.start();
+            if (freezer.getInputStream().read() < 0) {
+                throw new IOException(mount + " cannot be frozen");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public void thaw() {
+        try {
+            freezer.getOutputStream().close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        freezer.onExit().join();
+    }
+
+    private void mount(String options) {
+        CommandRun.of("mount", "-o", options, image.toString(), mount.toString()).requireSuccess();
+    }
+
+    /** From now on nothing reaches the disk, and what no sync has covered is lost. XFS only. */
+    void losePower() {
+        CommandRun.of("xfs_io", "-x", "-c", "shutdown", mount.toString()).requireSuccess();
+    }
+
+    /**
+     * After {@link #losePower}: has what had reached it. It is another disk to the kernel, since a
+     * container that was started meanwhile keeps the dead one mounted.
+     */
+    void regainPower() throws IOException {
+        CommandRun.of("umount", mount.toString()).requireSuccess();
+        Path copy = image.resolveSibling(image.getFileName() + ".copy");
+        CommandRun.of("cp", "--sparse=always", image.toString(), copy.toString()).requireSuccess();
+        Files.move(copy, image, StandardCopyOption.REPLACE_EXISTING);
+        mount("loop,nouuid");
+    }
+
+    /** Moves the files of a directory, which is not in use, onto a new disk in its place. */
+    public static LoopDisk replacing(Path directory, long bytes) throws IOException {
+        Path files = Files.move(directory, Path.of(directory + ".before"));
+        Files.createDirectory(directory);
+        LoopDisk disk = make(Kind.EXT4, bytes, Path.of(directory + ".img"), directory);
+        CommandRun.of("cp", "-a", files + "/.", directory.toString()).requireSuccess();
+        return disk;
+    }
+
+    public Path resolve(String name) {
+        return mount.resolve(name);
+    }
+
+    /** Takes all the room that is left, in a file of this name. */
+    public void fill(String name) throws IOException {
+        Path ballast = mount.resolve(name);
+        byte[] block = new byte[64 << 10];
+        try (RandomAccessFile file = new RandomAccessFile(ballast.toFile(), "rw")) {
+            for (int size = block.length; size > 0; size /= 4) {
+                writeUntilFull(file, block, size);
+            }
+        }
+    }
+
+    private static void writeUntilFull(RandomAccessFile file, byte[] block, int size) {
+        try {
+            while (true) {
+                file.write(block, 0, size);
+            }
+        } catch (IOException full) {
+            return;
+        }
+    }
+
+    @Override
+    public void close() {
+        CommandRun.of("umount", "--lazy", mount.toString());
+    }
+}

@@ -1,0 +1,242 @@
+package org.jpmxcfs.fuse.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.fuse.testing.Workplace;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The life of the package on a system that systemd has booted: install, start, a crash, an upgrade
+ * under a reading client, a refused start, remove, reinstall and purge. One boot for all of it.
+ */
+@Timeout(3_600)
+class SystemdIT {
+    private static final String UNIT = "jpmxcfs.service";
+
+    /** Reads the mount all the time; prints the longest time in which that failed, milliseconds. */
+    private static final String READER =
+            """
+            last=${EPOCHREALTIME/./} longest=0
+            until [[ -e /run/enough ]]; do
+                if { read -r line </etc/pve/probe; } 2>/dev/null; then
+                    now=${EPOCHREALTIME/./}
+                    ((now - last <= longest)) || longest=$((now - last))
+                    last=$now
+                fi
+                read -r -t 0.02 <>"$1" || true
+            done
+            echo $((longest / 1000))
+            """;
+
+    private Path shared;
+    @AutoClose private BootedSystem system;
+
+    @BeforeEach
+    void boot() throws IOException {
+        Path root = Workplace.fresh(SystemdIT.class);
+        shared = BootedSystem.sharePackage(root);
+        Files.writeString(shared.resolve("reader"), READER);
+        NewerPackage.ofAnotherBuild(shared);
+        system = BootedSystem.boot(shared, root.resolve("boot.log"));
+    }
+
+    @Test
+    void shouldServeThroughItsWholeLifeAsAPackage() throws Exception {
+        installAndStart();
+        system.makeNoClassArchivesLater();
+        comeBackAfterAKill();
+        watchAndBackUp();
+        serveAsAMember();
+        upgradeUnderAReader();
+        refuseWithoutEnd();
+        removeAndReinstall();
+        purge();
+    }
+
+    private void installAndStart() {
+        // The package alone starts nothing.
+        install("jpmxcfs.deb");
+        assertEquals("inactive", state());
+
+        run("jpmxcfs", "service", "install", "--with=--metrics=9100 --audit=syslog")
+                .requireSuccess();
+        run("systemctl", "start", UNIT).requireSuccess();
+
+        assertEquals("active", state());
+        write("/etc/pve/probe", "served");
+        assertEquals("served\n", run("cat", "/etc/pve/probe").out());
+        assertTrue(run("cat", "/proc/net/unix").out().contains("@pve2"));
+        String mounted = run("journalctl", "-u", UNIT, "-p", "6..6", "-o", "cat").out();
+        assertTrue(mounted.contains("/etc/pve: mounted"), mounted);
+        assertEquals("", run("journalctl", "-u", UNIT, "-p", "3", "-o", "cat", "-q").out());
+        String[] reports = {"journalctl", "-t", "jpmxcfs", "--facility=authpriv", "-o", "cat"};
+        Until.holds(
+                "reported", () -> run(reports).out().contains("file probe: created by root (sh)"));
+        assertTrue(run(reports).out().startsWith("[change@32473 index="), run(reports).out());
+    }
+
+    private void comeBackAfterAKill() {
+        String before = mainProcess();
+        run("kill", "-9", before).requireSuccess();
+        Until.holds("another process", () -> isServing() && !mainProcess().equals(before));
+        assertEquals("served\n", run("cat", "/etc/pve/probe").out());
+    }
+
+    private void watchAndBackUp() {
+        Until.holds(
+                "the metrics are served, which start after the mount",
+                () -> !run("jpmxcfs", "health").out().contains("not started yet"));
+        assertEquals("OK: serving\n", run("jpmxcfs", "health").out());
+        String mounts = run("jpmxcfs", "status").requireSuccess().out();
+        assertTrue(mounts.contains("/etc/pve") && mounts.contains("serving"), mounts);
+        CommandRun elsewhere = run("jpmxcfs", "status", "/mnt");
+        assertTrue(
+                elsewhere.err().contains("'jpmxcfs status' lists the mounts"), elsewhere::toString);
+
+        write("/etc/default/jpmxcfs", "JPMXCFS_BACKUPS=/var/kept\\nJPMXCFS_BACKUPS_KEPT=1");
+        for (int i = 0; i < 2; i++) {
+            run("systemctl", "start", "jpmxcfs-backup.service").requireSuccess();
+        }
+        assertEquals(1, run("ls", "/var/kept").out().lines().count());
+    }
+
+    // Links need sockets, and a member writes a copy of corosync.conf: both under the unit's
+    // hardening.
+    private void serveAsAMember() {
+        write("/etc/hosts", "127.0.1.1 $(hostname)");
+        run("systemctl", "stop", UNIT).requireSuccess();
+        run("jpmxcfs", "cluster", "create", "home", "--address=127.0.1.1").requireSuccess();
+        run("systemctl", "start", UNIT).requireSuccess();
+        String status = run("jpmxcfs", "status", "/etc/pve", "--json").requireSuccess().out();
+        assertTrue(status.contains("leader"), status);
+        // A member has other classes to archive, which are not made while it starts.
+        Until.holds("a timer was set", () -> !log("jpmxcfs-classes-later.timer").isEmpty());
+        write("/etc/pve/probe", "agreed");
+    }
+
+    private void upgradeUnderAReader() throws Exception {
+        Path gap = shared.resolveSibling("gap");
+        String before = mainProcess();
+        Process reader =
+                system.start(
+                        gap, "sh", "-c", "mkfifo /run/still; exec bash /shared/reader /run/still");
+        install("newer.deb");
+        // Without these classes the reader would wait for twice as long.
+        String archived = run("cat", "/var/cache/jpmxcfs/classes-17-netty.jsa.key").out();
+        assertTrue(archived.startsWith(NewerPackage.VERSION), archived);
+        assertTrue(isServing());
+        assertTrue(!mainProcess().equals(before));
+        run("touch", "/run/enough").requireSuccess();
+        assertEquals(0, reader.waitFor());
+        System.out.println(
+                "BENCH upgrade under a reading client: longest gap "
+                        + Files.readString(gap).strip()
+                        + " ms");
+        String version = run("dpkg-query", "--show", "--showformat=${Version}", "jpmxcfs").out();
+        assertEquals(NewerPackage.VERSION, version);
+        assertEquals("agreed\n", run("cat", "/etc/pve/probe").out());
+
+        // An administrator forbids packages to restart services.
+        String after = mainProcess();
+        write("/usr/sbin/policy-rc.d", "#!/bin/sh\\nexit 101");
+        run("chmod", "+x", "/usr/sbin/policy-rc.d").requireSuccess();
+        install("newer.deb");
+        assertEquals(after, mainProcess());
+        run("rm", "/usr/sbin/policy-rc.d").requireSuccess();
+    }
+
+    private void refuseWithoutEnd() {
+        String settings = "/run/systemd/system/jpmxcfs.service.d";
+        run("mkdir", "-p", settings).requireSuccess();
+        write(
+                settings + "/few.conf",
+                "[Unit]\nStartLimitBurst=2\n[Service]\nEnvironment=JPMXCFS_OPTIONS=");
+        write("/etc/default/jpmxcfs", "JPMXCFS_OPTIONS=--group=nobody-has-this");
+        run("systemctl", "daemon-reload").requireSuccess();
+        run("systemctl", "stop", UNIT).requireSuccess();
+
+        run("systemctl", "start", UNIT);
+
+        Until.holds("given up", () -> state().equals("failed"));
+        assertEquals(2, run("jpmxcfs", "health").status());
+        String errors = run("journalctl", "-u", UNIT, "-p", "3", "-o", "cat", "-q").out();
+        assertTrue(
+                errors.contains("jpmxcfs: group nobody-has-this: there is no such group"), errors);
+        write("/etc/default/jpmxcfs", "JPMXCFS_OPTIONS=");
+        run("systemctl", "reset-failed", UNIT).requireSuccess();
+        run("systemctl", "start", UNIT).requireSuccess();
+        assertTrue(isServing());
+    }
+
+    private void removeAndReinstall() {
+        CommandRun removed = run("apt-get", "remove", "-y", "jpmxcfs").requireSuccess();
+
+        assertTrue(removed.out().contains("/var/lib/pve-cluster stays"), removed::toString);
+        assertTrue(run("mountpoint", "-q", "/etc/pve").status() != 0);
+        assertTrue(run("test", "-L", "/etc/systemd/system/pve-cluster.service").status() != 0);
+
+        install("newer.deb");
+        Until.holds("enabled and started again", this::isServing);
+        assertEquals("enabled\n", run("systemctl", "is-enabled", UNIT).out());
+        assertEquals("agreed\n", run("cat", "/etc/pve/probe").out());
+    }
+
+    private void purge() {
+        String replaced = "/var/lib/jpmxcfs/replaced.2026-12-21T093000Z";
+        run("mkdir", "-p", replaced).requireSuccess();
+
+        CommandRun purged = run("apt-get", "purge", "-y", "jpmxcfs").requireSuccess();
+
+        assertTrue(purged.out().contains("/var/lib/pve-cluster stays"), purged::toString);
+        run("test", "-e", "/var/lib/pve-cluster/config.db").requireSuccess();
+        run("test", "-e", replaced).requireSuccess();
+        assertTrue(run("test", "-e", "/var/cache/jpmxcfs").status() != 0);
+        assertTrue(run("test", "-e", "/etc/default/jpmxcfs").status() != 0);
+
+        // Whoever says so has the history deleted, but never the configuration.
+        install("newer.deb");
+        String answer = "echo jpmxcfs jpmxcfs/delete-data boolean true | debconf-set-selections";
+        run("sh", "-c", answer).requireSuccess();
+        run("apt-get", "purge", "-y", "jpmxcfs").requireSuccess();
+        assertEquals("config.db\n", run("ls", "/var/lib/pve-cluster").out());
+        assertTrue(run("test", "-e", "/var/lib/jpmxcfs").status() != 0);
+    }
+
+    private String log(String unit) {
+        return run("journalctl", "-u", unit, "-o", "cat", "-q").out();
+    }
+
+    private void install(String name) {
+        run("apt-get", "install", "-y", "--reinstall", "--no-install-recommends", "/shared/" + name)
+                .requireSuccess();
+    }
+
+    private boolean isServing() {
+        return state().equals("active") && run("test", "-e", "/etc/pve/.version").status() == 0;
+    }
+
+    private String state() {
+        return run("systemctl", "is-active", UNIT).out().strip();
+    }
+
+    private String mainProcess() {
+        return run("systemctl", "show", "--value", "--property=MainPID", UNIT).out().strip();
+    }
+
+    private void write(String file, String line) {
+        run("sh", "-c", "printf '%b\\n' \"" + line + "\" >" + file).requireSuccess();
+    }
+
+    private CommandRun run(String... command) {
+        return system.run(command);
+    }
+}

@@ -1,0 +1,81 @@
+package org.jpmxcfs.fuse.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** What the arguments of {@code undo} stand for: a change, a guest or a path. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class UndoCommandIT {
+    private static final Pattern ROW = Pattern.compile("(?m)^ *(\\d+) +([a-z]{8}) ");
+
+    @AutoClose private Daemon daemon;
+    private Path guests;
+
+    @BeforeAll
+    void start() throws IOException {
+        daemon = Daemon.of(UndoCommandIT.class);
+        daemon.start();
+        guests = Files.createDirectories(daemon.mount("nodes/a/qemu-server"));
+    }
+
+    @Test
+    void shouldListTheChangesOfAGuestAndUndoTheChosenOne() throws IOException {
+        Path guest = Files.writeString(guests.resolve("9001.conf"), "name: web\n");
+
+        CommandRun list = undo("web").requireSuccess();
+        CommandRun withYes = undo("9001", "--yes");
+
+        assertTrue(list.out().contains("vm 9001 web"), list.out());
+        assertEquals(1, withYes.status(), withYes::toString);
+        assertTrue(Files.exists(guest));
+        undo(firstRow(list).group(2), "--yes").requireSuccess();
+        assertFalse(Files.exists(guest));
+    }
+
+    @Test
+    void shouldNotTakeTheIdOfAGuestForAChangeUnlessAPathIsGiven() throws IOException {
+        Path file = Files.writeString(daemon.mount("notes.txt"), "a\n");
+        Matcher row = firstRow(undo("notes.txt").requireSuccess());
+        String number = row.group(1);
+        Files.writeString(guests.resolve(number + ".conf"), "name: db\n");
+
+        CommandRun refused = undo(number, "--yes");
+
+        assertEquals(1, refused.status(), refused::toString);
+        assertTrue(refused.err().contains("'jpmxcfs undo " + row.group(2) + "'"), refused.err());
+        assertTrue(refused.out().contains("vm " + number + " db"), refused.out());
+        assertTrue(
+                undo(number, "--dry-run", "--json")
+                        .requireSuccess()
+                        .err()
+                        .contains("is taken for change"));
+        assertTrue(Files.exists(file));
+        undo(number, "notes.txt", "--yes").requireSuccess();
+        assertFalse(Files.exists(file));
+    }
+
+    private CommandRun undo(String... arguments) {
+        return InProcess.run(
+                Stream.concat(Stream.of("undo", "--mount=" + daemon.mount()), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
+    private static Matcher firstRow(CommandRun list) {
+        Matcher row = ROW.matcher(list.out());
+        assertTrue(row.find(), list.out());
+        return row;
+    }
+}

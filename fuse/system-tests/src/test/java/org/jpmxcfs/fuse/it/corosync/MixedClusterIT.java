@@ -1,0 +1,109 @@
+package org.jpmxcfs.fuse.it.corosync;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jpmxcfs.fuse.it.ConstantReaders;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.TestSeed;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Daemons of this program in a cluster with pmxcfs, where a program of it is at hand. */
+class MixedClusterIT {
+    private static final int COUNT = 3;
+    private static final int CHANGES_EACH = Integer.getInteger("corosync.changes", 1_200);
+
+    @BeforeEach
+    void requirePeer() {
+        PeerDaemon.require();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldKeepOneTreeWithPeersWhoeverChangesIt(int ownCount) throws Exception {
+        try (MixedCluster cluster = MixedCluster.of(MixedClusterIT.class, COUNT, ownCount)) {
+            // given
+            long seed = TestSeed.get();
+            List<RandomChanges> writers = new ArrayList<>();
+            for (GroupNode node : cluster.nodes()) {
+                Random random = new Random(seed + writers.size());
+                writers.add(new RandomChanges(node, random, CHANGES_EACH));
+            }
+
+            // when
+            writers.forEach(RandomChanges::start);
+            for (RandomChanges writer : writers) {
+                writer.join();
+            }
+
+            // then
+            cluster.awaitEqual("seed " + seed);
+            cluster.requireVerified();
+            GroupNode own = cluster.nodes().get(0);
+            GroupNode peer = cluster.nodes().get(COUNT - 1);
+            assertEquals(
+                    Files.readString(peer.path(".clusterlog")),
+                    Files.readString(own.path(".clusterlog")));
+        }
+    }
+
+    @Test
+    void shouldChangeOverNodeByNodeAndBackUnderAWritingClient() throws Exception {
+        try (MixedCluster cluster = MixedCluster.of(MixedClusterIT.class, COUNT, 0)) {
+            for (int id = 1; id <= COUNT; id++) {
+                change(cluster, id, true);
+            }
+            for (int id = 1; id <= COUNT; id++) {
+                change(cluster, id, false);
+            }
+        }
+    }
+
+    /** The client works through a node that stays, so it must not see an error at all. */
+    private static void change(MixedCluster cluster, int id, boolean toOwn) throws Exception {
+        GroupNode staying = cluster.nodes().get(id % COUNT);
+        Path file = staying.path("written-" + id + toOwn);
+        AtomicBoolean isOver = new AtomicBoolean();
+        List<IOException> errors = new ArrayList<>();
+        int[] lines = new int[1];
+        Thread client =
+                new Thread(
+                        () -> {
+                            while (!isOver.get() && errors.isEmpty()) {
+                                try {
+                                    Files.writeString(file, "line " + ++lines[0] + "\n");
+                                } catch (IOException e) {
+                                    errors.add(e);
+                                }
+                            }
+                        });
+        client.start();
+        try (ConstantReaders readers =
+                ConstantReaders.start(
+                        COUNT,
+                        id % COUNT + 1,
+                        (node, path) -> cluster.nodes().get(node - 1).path(path))) {
+            cluster.replace(id, toOwn);
+            readers.requireWholeReads();
+        }
+        Until.holds("the client goes on", () -> lines[0] > 10 || !errors.isEmpty());
+        isOver.set(true);
+        client.join();
+        assertEquals(List.of(), errors, "while node " + id + " was changed");
+        cluster.awaitEqual("after the change of node " + id);
+        assertTrue(
+                Files.readString(cluster.nodes().get(id - 1).path("" + file.getFileName()))
+                        .contains("line " + lines[0]));
+        cluster.requireVerified();
+    }
+}

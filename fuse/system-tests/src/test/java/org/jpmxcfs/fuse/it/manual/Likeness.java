@@ -1,0 +1,48 @@
+package org.jpmxcfs.fuse.it.manual;
+
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a command printed what a page shows. White space does not count, so a page may
+ * break long lines, and {@code ...} stands for any text.
+ */
+enum Likeness {
+    /**
+     * Ignores what differs between runs: times, durations, sizes, hashes, tokens, versions, names
+     * of changes.
+     */
+    ONE_MACHINE(""),
+    /** Ignores all numbers too: elections and retries decide which entry gets which index. */
+    CLUSTER("|\\d+(,\\d{3})*");
+
+    private static final String VOLATILE =
+            "(?=[\\w-]*[A-Z])[\\w-]{22,}"
+                    + "|\\d+\\.\\d+\\.\\d+[+~-][\\w.]+"
+                    + "|\\b(\\d{4}-)?\\d\\d-\\d\\d(T[\\d:.]+(Z|[+-][\\d:]+)?)?"
+                    + "|\\b\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?\\b"
+                    + "|\\b(\\d[\\d,.]* ?([nµm]?s|min|h|d|B|bytes?|[kKMGT]i?B|%)(?!\\w) ?)+"
+                    + "|\\b[b-df-hj-np-tv-xz]{8}\\b"
+                    + "|\\b(pid|process|process id) \\d+"
+                    + "|\\b[0-9a-f]{8}-[0-9a-f-]{27}"
+                    + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b";
+
+    private final Pattern ignored;
+
+    Likeness(String further) {
+        ignored = Pattern.compile(VOLATILE + further);
+    }
+
+    boolean holds(String shown, String printed) {
+        String pattern =
+                Stream.of(shown.split(Pattern.quote("..."), -1))
+                        .map(part -> Pattern.quote(essence(part)))
+                        .collect(Collectors.joining(".*"));
+        return essence(printed).matches(pattern);
+    }
+
+    private String essence(String text) {
+        return ignored.matcher(text.replaceAll("\\s+", " ")).replaceAll("#").replace(" ", "");
+    }
+}

@@ -1,0 +1,147 @@
+package org.jpmxcfs.fuse.it.manual;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.fuse.testing.Workplace;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Types the {@code console} blocks of each page on fresh machines, and compares the output with the
+ * page. CONTRIBUTING.md, "The manual", says how to write them.
+ */
+class ManualIT {
+    private static final boolean IS_UPDATE = Boolean.getBoolean("manual.update");
+    private static final Duration SETTLING = Duration.ofSeconds(IS_UPDATE ? 4 : 60);
+
+    /** Commands that only look, and may be repeated until a change has reached this node. */
+    private static final Pattern LOOKING =
+            Pattern.compile(
+                    "(cat|ls|jpmxcfs (status|health|history|diff|show|blame|query|log|cluster"
+                            + " status|audit verify))\\b(?! redact)[^>;&]*");
+
+    private static final Pattern INVITATION = Pattern.compile("(?m)^\\S{60,}$");
+
+    private String token = "TOKEN";
+
+    @Test
+    @Tag("short")
+    void shouldPrintWhatTheReadmeShows() throws IOException {
+        shouldPrintWhatThePageShows(Pages.README);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pagesWithExamples")
+    void shouldPrintWhatThePageShows(Path page) throws IOException {
+        List<String> lines = Files.readAllLines(page);
+        List<Example> examples = Example.allOf(lines);
+        assertFalse(examples.isEmpty(), page + " has no example");
+        boolean isCluster = examples.stream().map(Example::machine).distinct().count() > 1;
+        Likeness likeness = isCluster ? Likeness.CLUSTER : Likeness.ONE_MACHINE;
+        Path preparation =
+                Machines.SCRIPTS.resolve(page.getFileName().toString().replace(".md", ".sh"));
+
+        try (Machines machines = new Machines(Workplace.fresh(ManualIT.class), preparation)) {
+            int shift = 0;
+            for (Example example : examples) {
+                CommandRun run = type(machines, example, likeness);
+                if (isAsShown(run, example, likeness)) {
+                    continue;
+                }
+                if (!IS_UPDATE || (run.out().isBlank() && run.status() != 0)) {
+                    fail(describe(page, example, run));
+                }
+                int start = example.outputStart() + shift;
+                List<String> printed = folded(run.out());
+                lines.subList(start, start + example.output().size()).clear();
+                lines.addAll(start, printed);
+                shift += printed.size() - example.output().size();
+                Files.write(page, lines);
+            }
+        }
+    }
+
+    static List<Path> pagesWithExamples() throws IOException {
+        List<Path> pages = new ArrayList<>();
+        Pattern wanted = Pattern.compile(System.getProperty("manual.page", ""));
+        for (Path page : Pages.manual()) {
+            if (wanted.matcher(page.toString()).find()
+                    && !Example.allOf(Files.readAllLines(page)).isEmpty()) {
+                pages.add(page);
+            }
+        }
+        return pages;
+    }
+
+    private CommandRun type(Machines machines, Example example, Likeness likeness)
+            throws IOException {
+        String quoted = "'" + example.command().replace("'", "'\\''") + "'";
+        machines.type(example.machine(), "before " + quoted).requireSuccess();
+        String command = example.command().replaceAll(" TOKEN\\b", " " + token);
+        AtomicReference<CommandRun> run = new AtomicReference<>();
+        long deadline = System.nanoTime() + SETTLING.toNanos();
+        Until.holds(
+                command,
+                () -> {
+                    run.set(machines.type(example.machine(), command));
+                    return isAsShown(run.get(), example, likeness)
+                            || !LOOKING.matcher(command).matches()
+                            || System.nanoTime() - deadline > 0;
+                });
+        Matcher invitation = INVITATION.matcher(run.get().out());
+        if (command.contains("cluster invite") && invitation.find()) {
+            token = Matcher.quoteReplacement(invitation.group());
+        }
+        return run.get();
+    }
+
+    /** A command that fails says why, so its exit status counts only if the page shows nothing. */
+    private static boolean isAsShown(CommandRun run, Example example, Likeness likeness) {
+        String shown = String.join("\n", example.output());
+        boolean isSilent = shown.replace("...", "").isBlank();
+        return likeness.holds(shown, run.out()) && (run.status() == 0 || !isSilent);
+    }
+
+    private static String describe(Path page, Example example, CommandRun run) {
+        return "%s:%d: %s%n--- the page shows:%n%s%n--- it printed, with exit status %d:%n%s"
+                .formatted(
+                        page,
+                        example.outputStart(),
+                        example.command(),
+                        String.join("\n", example.output()),
+                        run.status(),
+                        run.out());
+    }
+
+    /** The lines of an output, broken at blanks to the width of a page. */
+    private static List<String> folded(String output) {
+        List<String> lines = new ArrayList<>();
+        for (String line : output.stripTrailing().lines().toList()) {
+            String rest = line.stripTrailing();
+            while (rest.length() > Pages.WIDTH) {
+                int blank = rest.lastIndexOf(' ', Pages.WIDTH);
+                boolean isOneWord = blank < Pages.WIDTH / 3;
+                lines.add(isOneWord ? rest.substring(0, 60) + "..." : rest.substring(0, blank));
+                rest = isOneWord ? "" : "    " + rest.substring(blank + 1);
+            }
+            if (!rest.isEmpty() || line.isBlank()) {
+                lines.add(rest);
+            }
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,71 @@
+# shellcheck shell=bash
+# Turns a shell in new namespaces into a fresh machine for the examples of the manual:
+#   source machine.sh HOST-NAME NUMBER LAUNCHER PREPARATION SHARE
+# All machines have the directory SHARE at /mnt/nas.
+
+# Called with each command before it is typed. The preparation of a page may replace it.
+before() { :; }
+
+# For preparations: gives this node, mounted at /etc/pve, the guest with the id $1 and the name $2.
+add_guest() {
+    mkdir -p "/etc/pve/nodes/$HOSTNAME/qemu-server"
+    printf 'name: %s\ncores: 2\nmemory: 2048\n' "$2" >"/etc/pve/nodes/$HOSTNAME/qemu-server/$1.conf"
+}
+
+# For preparations: makes the service look installed.
+install_service() {
+    mkdir -p /etc/systemd/system
+    ln -sf /usr/lib/systemd/system/jpmxcfs.service /etc/systemd/system/pve-cluster.service
+}
+
+# These machines have no systemd, so the service's daemon is started directly.
+systemctl() {
+    case "$*" in
+        'start jpmxcfs') jpmxcfs mount >/run/mount.log 2>&1 || cat /run/mount.log ;;
+        'stop jpmxcfs') ! mountpoint --quiet /etc/pve || jpmxcfs umount ;;
+        *) return 1 ;;
+    esac
+}
+
+set -e
+checkout=$(readlink -f -- "${BASH_SOURCE[0]%/*}/../../../../../..")
+HOSTNAME=$1
+hostname "$1"
+ip link set lo up
+ip link set eth0 up
+ip address add "192.168.1.$2/24" dev eth0
+
+# The namespace began with copies of the mounts of other tests, which `jpmxcfs status` would list.
+findmnt --list --noheadings --output TARGET --types fuse,fuse.jpmxcfs | xargs -r -d '\n' umount -c --lazy || true
+
+# The checkout and Java stay visible, also where they lie below a directory that is emptied here.
+kept=("$checkout" ${JAVA_HOME:+"$JAVA_HOME"})
+mount -t tmpfs none /dev/shm
+for index in "${!kept[@]}"; do
+    mount --mkdir --bind "${kept[index]}" "/dev/shm/.kept$index"
+done
+for directory in etc var; do
+    mkdir "/dev/shm/.$directory"{,.work}
+    mount -t overlay -o "lowerdir=/$directory,upperdir=/dev/shm/.$directory,workdir=/dev/shm/.$directory.work" \
+        none "/$directory"
+done
+rm -rf /etc/{pve,corosync,default/jpmxcfs} /var/lib/{pve-cluster,jpmxcfs} /var/backups/jpmxcfs
+for directory in /mnt /root /run /tmp; do
+    mount -t tmpfs none "$directory"
+done
+for index in "${!kept[@]}"; do
+    mount --mkdir --move "/dev/shm/.kept$index" "${kept[index]}"
+done
+mount --mkdir --bind "$5" /mnt/nas
+mkdir -p /run/lock /root/fuse/bin
+echo "$1" >/etc/hostname
+printf '127.0.0.1 localhost\n192.168.1.%s %s\n' "$2" "$1" >/etc/hosts
+# As after a login of root. A kernel without auditing has no such file.
+echo 0 2>/dev/null >/proc/self/loginuid || true
+
+ln -s "$3" /root/fuse/bin/jpmxcfs
+export HOME=/root PATH=/root/fuse/bin:$PATH LC_ALL=C.UTF-8 JPMXCFS_MOUNT_TIMEOUT=600
+cd /root
+# shellcheck source=/dev/null
+[[ ! -e $4 ]] || source "$4"
+set +e
