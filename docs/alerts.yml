@@ -9,6 +9,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses all changes: it has no quorum"
           description: "Start more nodes, or repair the network between them; see 'jpmxcfs cluster status'."
+      - alert: JpmxcfsManyElections
+        expr: jpmxcfs_elections_last_day > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has seen {{ $value }} elections in a day"
+          description: "The network or the leader's disk stalls; the log of the daemon says when."
       - alert: JpmxcfsGone
         expr: up{job="jpmxcfs"} == 0
         for: 2m
