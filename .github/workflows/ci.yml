@@ -1,9 +1,10 @@
-# All steps are in .ci/run, which also works on any fresh Debian.
+# All steps are in .ci/run and .ci/release, which also work on any fresh Debian.
 name: ci
 
 on:
   push:
     branches: [main]
+    tags: ["v*"]
   pull_request:
 
 permissions:
@@ -26,3 +27,23 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+
+  release:
+    if: startsWith(github.ref, 'refs/tags/')
+    needs: test
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    permissions:
+      contents: write
+    container:
+      image: debian:12 # Java 17: what it builds runs on newer ones, too
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gh git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 30 # the changelog of the packages
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/release /tmp/release
+      - run: gh release create "$GITHUB_REF_NAME" --generate-notes /tmp/release/*
+        env:
+          GH_TOKEN: ${{ github.token }}
