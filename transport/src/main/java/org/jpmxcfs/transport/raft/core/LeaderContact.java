@@ -42,7 +42,12 @@ final class LeaderContact {
     void advance(long newNanos) {
         long elapsedNanos = newNanos - nowNanos;
         if (elapsedNanos > RaftSettings.ELECTION_NANOS_MAX) {
-            pausedAtNanos = nowNanos;
+            // Pauses in a row count one by one, or a slow disk would end the quorum. But messages
+            // that are too old for a lease must not look new because of one more pause.
+            boolean hasExpiredBacklog = nowNanos - arrivalNanos() >= RaftSettings.LEASE_NANOS;
+            if (!hasExpiredBacklog) {
+                pausedAtNanos = nowNanos;
+            }
             backlogNanos = BACKLOG_NANOS;
         } else {
             backlogNanos -= elapsedNanos;

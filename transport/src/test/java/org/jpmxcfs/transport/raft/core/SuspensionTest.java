@@ -25,11 +25,7 @@ class SuspensionTest {
     @Test
     void shouldReadWhatWasSaidBeforeItMissesTheLeader() {
         // given a follower whose start the leader knows
-        List<Entry> opening = List.of(new Entry(1, 1, 2, 0, 0, new Mutation.TermOpened()));
-        step(new Input.Received(2, new Message.Append(1, 0, 0, 1, 1, 0, 1, opening)));
-        step(new Input.Persisted(1));
-        step(HEARTBEAT);
-        assertTrue(replica.isQuorate());
+        becomeQuorate();
 
         // when it comes late to its next turn
         now += RaftSettings.LEASE_NANOS;
@@ -42,6 +38,35 @@ class SuspensionTest {
         now += RaftSettings.ELECTION_NANOS_MIN;
         step(HEARTBEAT);
         assertTrue(replica.isQuorate());
+    }
+
+    @Test
+    void shouldNotTakeOldMessagesForNewAfterASecondPause() {
+        // given a follower that has hung for minutes
+        becomeQuorate();
+        now += 20 * RaftSettings.LEASE_NANOS;
+        step(new Input.Tick());
+
+        // when it pauses again before it reads what has waited
+        now += 2 * RaftSettings.ELECTION_NANOS_MAX;
+        step(HEARTBEAT);
+
+        // then only a later message gives it quorum
+        assertFalse(replica.isQuorate());
+        now += RaftSettings.ELECTION_NANOS_MIN;
+        step(HEARTBEAT);
+        assertTrue(replica.isQuorate());
+    }
+
+    @Test
+    void shouldKeepItsQuorumWhileEachStepWaitsForASlowDisk() {
+        becomeQuorate();
+
+        while (now < 3 * RaftSettings.LEASE_NANOS) {
+            now += 2 * RaftSettings.ELECTION_NANOS_MAX;
+            step(HEARTBEAT);
+            assertTrue(replica.isQuorate());
+        }
     }
 
     @Test
@@ -117,6 +142,14 @@ class SuspensionTest {
 
         // then it is sent after 1, 3 and 7 times the first pause
         assertEquals(3, repeated);
+    }
+
+    private void becomeQuorate() {
+        List<Entry> opening = List.of(new Entry(1, 1, 2, 0, 0, new Mutation.TermOpened()));
+        step(new Input.Received(2, new Message.Append(1, 0, 0, 1, 1, 0, 1, opening)));
+        step(new Input.Persisted(1));
+        step(HEARTBEAT);
+        assertTrue(replica.isQuorate());
     }
 
     private static Input submitted(long deadlineNanos) {
