@@ -40,13 +40,17 @@ final class AllowList {
     private static final Pattern NAMED_FILES =
             Pattern.compile(
                     """
-                    (notifications|status|sdn/fabrics|mapping/[a-z]+)\\.cfg
+                    status\\.cfg
                     | (corosync|ceph|vzdump|virtual-guest/cpu-models)\\.conf | vzdump\\.cron""",
                     Pattern.COMMENTS);
 
     /** Named only to an auditor of all of SDN, because each entry may have its own permissions. */
     private static final Pattern ROUTING_FILES =
-            Pattern.compile("sdn/(route-maps|prefix-lists)\\.cfg");
+            Pattern.compile("sdn/(fabrics|route-maps|prefix-lists)\\.cfg");
+
+    /** The same for all mappings, among which Proxmox's permissions count notifications. */
+    private static final Pattern MAPPING_FILES =
+            Pattern.compile("(notifications|mapping/[a-z]+)\\.cfg");
 
     /** Proxmox shows these object by object. */
     private static final Pattern OBJECT_FILES =
@@ -191,6 +195,9 @@ final class AllowList {
         }
         if (ROUTING_FILES.matcher(path).matches()) {
             return user.hasThroughout("/sdn", "SDN.Audit");
+        }
+        if (MAPPING_FILES.matcher(path).matches()) {
+            return user.auditsAllMappings();
         }
         if (NAMED_FILES.matcher(path).matches()) {
             return user.auditsDatacenter();

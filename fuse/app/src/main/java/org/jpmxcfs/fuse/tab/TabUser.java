@@ -72,7 +72,13 @@ public record TabUser(
                 && hasBelow("/nodes/", SYS_AUDIT)
                 && hasThroughout("/access", SYS_AUDIT)
                 && hasThroughout("/storage", "Datastore.Audit")
-                && hasThroughout("/sdn", "SDN.Audit");
+                && hasThroughout("/sdn", "SDN.Audit")
+                && (!hasObjectPaths()
+                        || (hasThroughout("/pool", "Pool.Audit") && auditsAllMappings()));
+    }
+
+    boolean auditsAllMappings() {
+        return hasThroughout("/mapping", "Mapping.Audit");
     }
 
     /** Whether Proxmox's cluster log shows this user what others did. */

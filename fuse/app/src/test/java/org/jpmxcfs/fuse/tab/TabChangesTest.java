@@ -220,7 +220,9 @@ class TabChangesTest {
     @Test
     void shouldGiveFindingsOnlyToWhoMayReadAllThatTheyName() throws IOException {
         Findings none = new Findings(List.of());
-        String rest = " /=Sys.Audit /access=Sys.Audit /storage=Datastore.Audit /sdn=SDN.Audit";
+        String rest =
+                " /=Sys.Audit /access=Sys.Audit /storage=Datastore.Audit /sdn=SDN.Audit"
+                        + " /*=Pool.Audit,Mapping.Audit";
 
         assertEquals(none, HistoryTab.findings(user("a@pve", ALL_GUESTS + rest), () -> none));
         for (String lacking :
@@ -231,6 +233,8 @@ class TabChangesTest {
                         "/access/groups/ops",
                         "/storage",
                         "/storage/nas",
+                        "/pool/web",
+                        "/mapping/pci/gpu",
                         "/sdn",
                         "/sdn/zones/dmz")) {
             TabUser user = user("a@pve", ALL_GUESTS + rest + " " + lacking + "=");
@@ -309,7 +313,19 @@ class TabChangesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sdn/route-maps.cfg", "sdn/prefix-lists.cfg"})
+    @ValueSource(strings = {"mapping/pci.cfg", "notifications.cfg"})
+    void shouldNameAFileOfMappingsOnlyToWhoAuditsAllOfThem(String path) throws IOException {
+        history.save("a@pve", path, "gpu\n\tmap node=node1\n");
+        String auditor = "/=Sys.Audit /*=Mapping.Audit";
+
+        assertEquals(1, rows(user("c@pve", auditor), ALL).size());
+        for (String less : List.of("/=Sys.Audit /*=Sys.Audit", auditor + " /mapping/pci/gpu=")) {
+            assertEquals(List.of(), rows(user("c@pve", less), ALL), less);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sdn/fabrics.cfg", "sdn/route-maps.cfg", "sdn/prefix-lists.cfg"})
     void shouldNameAFileOfRoutingOnlyToWhoAuditsAllOfSdn(String path) throws IOException {
         history.save("a@pve", path, "list: SECRET\n\taction permit\n");
         String auditor = "/=Sys.Audit /*=SDN.Audit";
