@@ -4,8 +4,12 @@ import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.EMPTY_LIST;
 import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.KEEP;
 import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.REMOVE_PLACE;
 import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.REMOVE_SECTION;
+import static org.jpmxcfs.fuse.proxmox.Reference.Target.CONTROLLER;
+import static org.jpmxcfs.fuse.proxmox.Reference.Target.CPU_MODEL;
+import static org.jpmxcfs.fuse.proxmox.Reference.Target.DNS_SERVER;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.GROUP;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.GUEST;
+import static org.jpmxcfs.fuse.proxmox.Reference.Target.IPAM;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.MAPPING;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.NODE;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.POOL;
@@ -53,7 +57,11 @@ public record Reference(
         /** A group of nodes for HA. */
         GROUP,
         ZONE,
-        VNET;
+        VNET,
+        CONTROLLER,
+        IPAM,
+        DNS_SERVER,
+        CPU_MODEL;
 
         /** The form of an item in a list of names; the name is its group. */
         final Pattern item;
@@ -107,6 +115,10 @@ public record Reference(
                     property("sdn/zones.cfg", "nodes", NODE, REMOVE_SECTION),
                     property("sdn/zones.cfg", "exitnodes", NODE, REMOVE_PLACE),
                     property("sdn/zones.cfg", "exitnodes-primary", NODE, REMOVE_PLACE),
+                    property("sdn/zones.cfg", "controller", CONTROLLER, KEEP),
+                    property("sdn/zones.cfg", "ipam", IPAM, KEEP),
+                    property("sdn/zones.cfg", "dns", DNS_SERVER, KEEP),
+                    property("sdn/zones.cfg", "reversedns", DNS_SERVER, KEEP),
                     property("sdn/vnets.cfg", "zone", ZONE, REMOVE_SECTION),
                     property("sdn/subnets.cfg", "vnet", VNET, REMOVE_SECTION),
                     property("sdn/controllers.cfg", "node", NODE, REMOVE_SECTION),
@@ -134,6 +146,12 @@ public record Reference(
                     property(UserFile.PATH, "group users", USER, EMPTY_LIST),
                     line("priv/authorized_keys", "[^#].*\\sroot@(\\S+)\\s*$"),
                     line("priv/known_hosts", "([^#@|\\s]\\S*)\\s"),
+                    part(
+                            GUESTS,
+                            "cpu"::equals,
+                            "(?:.*,)?(?:cputype=)?custom-([^,]+)",
+                            CPU_MODEL,
+                            KEEP),
                     new Reference(GUESTS, Reference::storagesIn, STORAGE, KEEP),
                     new Reference(GUESTS, Reference::mappingsIn, MAPPING, KEEP));
 
@@ -150,14 +168,18 @@ public record Reference(
 
     /** Files whose sections are what others name. */
     public static final Map<String, Target> DEFINITIONS =
-            Map.of(
-                    "storage.cfg", STORAGE,
-                    "ha/groups.cfg", GROUP,
-                    "sdn/zones.cfg", ZONE,
-                    "sdn/vnets.cfg", VNET,
-                    "mapping/pci.cfg", MAPPING,
-                    "mapping/usb.cfg", MAPPING,
-                    "mapping/directory.cfg", MAPPING);
+            Map.ofEntries(
+                    Map.entry("storage.cfg", STORAGE),
+                    Map.entry("ha/groups.cfg", GROUP),
+                    Map.entry("sdn/zones.cfg", ZONE),
+                    Map.entry("sdn/vnets.cfg", VNET),
+                    Map.entry("sdn/controllers.cfg", CONTROLLER),
+                    Map.entry("sdn/ipams.cfg", IPAM),
+                    Map.entry("sdn/dns.cfg", DNS_SERVER),
+                    Map.entry("virtual-guest/cpu-models.conf", CPU_MODEL),
+                    Map.entry("mapping/pci.cfg", MAPPING),
+                    Map.entry("mapping/usb.cfg", MAPPING),
+                    Map.entry("mapping/directory.cfg", MAPPING));
 
     Reference with(IfGone other) {
         return new Reference(file, places, target, other);

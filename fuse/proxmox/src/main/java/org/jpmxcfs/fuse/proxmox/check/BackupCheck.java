@@ -7,20 +7,50 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.CronJob;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.views.GuestPath;
 
-/** Finds guests that no backup job covers. */
+/** Finds guests that no backup job covers, and jobs that cannot store their backups. */
 final class BackupCheck {
     private static final String JOBS = "jobs.cfg";
     private static final int LISTED_MAX = 10;
 
     private BackupCheck() {}
 
-    static List<ConfigFault> of(ConfigFiles files) {
+    static List<ConfigFault> of(ConfigFiles files, GuestContext context) {
+        return Stream.concat(withoutStorage(files, context).stream(), uncovered(files).stream())
+                .toList();
+    }
+
+    private static List<ConfigFault> withoutStorage(ConfigFiles files, GuestContext context) {
+        FaultList faults = new FaultList();
+        for (Section job : enabledJobs(files)) {
+            String id = job.property("storage").orElse("");
+            GuestContext.Storage storage = context.storages().get(id);
+            if (storage != null && !storage.isFor("backup")) {
+                faults.add(JOBS, FindingCode.STORAGE_WITHOUT_BACKUPS, () -> faultOf(job, id));
+            }
+        }
+        return faults.toList();
+    }
+
+    private static ConfigFault faultOf(Section job, String storage) {
+        return new ConfigFault(
+                FindingCode.STORAGE_WITHOUT_BACKUPS,
+                JOBS + ", " + Printable.name(job.id()),
+                "uses storage %s, whose content lacks backup, so it fails"
+                        .formatted(Printable.name(storage)),
+                job.id() + " " + storage,
+                ConfigFiles.oneOf(JOBS, ConfigFiles.STORAGES));
+    }
+
+    private static List<ConfigFault> uncovered(ConfigFiles files) {
         Map<String, String> nodes = new HashMap<>(); // of the guests that no job covers, by id
         files.guests().forEach(guest -> nodes.put(guest.id(), guest.path().node()));
         Map<String, List<String>> pools = new HashMap<>(); // their guests, by name
@@ -58,12 +88,16 @@ final class BackupCheck {
                                 .or(path -> GuestPath.parse(path) != null)));
     }
 
-    /** The properties of the enabled jobs. */
+    private static List<Section> enabledJobs(ConfigFiles files) {
+        return files.sections(JOBS).stream()
+                .filter(job -> job.type().equals("vzdump") && !job.has("enabled", "0"))
+                .toList();
+    }
+
+    /** The properties of the enabled jobs, also of those that cron starts. */
     private static List<Map<String, String>> jobs(ConfigFiles files) {
         List<Map<String, String>> jobs = new ArrayList<>();
-        files.sections(JOBS).stream()
-                .filter(job -> job.type().equals("vzdump") && !job.has("enabled", "0"))
-                .forEach(job -> jobs.add(job.properties()));
+        enabledJobs(files).forEach(job -> jobs.add(job.properties()));
         for (String line : files.text(CronJob.PATH).split("\n", -1)) {
             Optional<CronJob> job = CronJob.in(line).filter(CronJob::isEnabled);
             if (job.isPresent()) {

@@ -105,8 +105,16 @@ public final class ConfigCheck {
                 References.Change.without(
                         new ReferenceCheck(IncrementalCheck.of(tree, "").files()).missing());
         return References.edits(tree, change, ReferenceCheck::isPermissionOfGuest).stream()
-                // Whether a storage or a zone is still wanted, only an administrator knows.
-                .filter(edit -> !Reference.DEFINITIONS.containsKey(edit.path()))
+                .filter(edit -> mayBeFixed(edit.path()))
                 .toList();
+    }
+
+    /**
+     * Whether a storage or a zone is still wanted, only an administrator knows. A controller that
+     * names a node serves only that node.
+     */
+    private static boolean mayBeFixed(String path) {
+        Reference.Target defined = Reference.DEFINITIONS.get(path);
+        return defined == null || defined == Reference.Target.CONTROLLER;
     }
 }

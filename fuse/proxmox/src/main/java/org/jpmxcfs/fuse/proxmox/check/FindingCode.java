@@ -12,6 +12,7 @@ public enum FindingCode {
     DANGLING_REFERENCE("dangling-reference", Weight.WRONG),
     STORAGE_NOT_ON_NODE("storage-not-on-node", Weight.WRONG),
     STORAGE_WITHOUT_DISKS("storage-without-disks", Weight.WRONG),
+    STORAGE_WITHOUT_BACKUPS("storage-without-backups", Weight.WRONG),
     CONFLICTING_SETTINGS("conflicting-settings", Weight.WRONG),
     SUBNET_NOT_IN_IPAM("subnet-not-in-ipam", Weight.WRONG),
     DUPLICATE_DISK("duplicate-disk", Weight.WRONG),

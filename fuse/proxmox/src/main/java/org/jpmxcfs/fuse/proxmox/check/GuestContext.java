@@ -28,6 +28,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 record GuestContext(
         Map<String, Storage> storages,
         Map<String, Map<String, Set<String>>> mappings,
+        Set<String> cpuModels,
         List<Member> witnesses,
         Set<String> movable,
         Set<String> replicated) {
@@ -35,6 +36,7 @@ record GuestContext(
     static final String USB_MAPPINGS = "mapping/usb.cfg";
 
     private static final String DIRECTORY_MAPPINGS = "mapping/directory.cfg";
+    private static final String CPU_MODELS = "virtual-guest/cpu-models.conf";
     private static final String RESOURCES = "ha/resources.cfg";
     private static final String GROUPS = "ha/groups.cfg";
     private static final String RULES = "ha/rules.cfg";
@@ -47,6 +49,7 @@ record GuestContext(
                     PCI_MAPPINGS,
                     USB_MAPPINGS,
                     DIRECTORY_MAPPINGS,
+                    CPU_MODELS,
                     RESOURCES,
                     GROUPS,
                     RULES,
@@ -96,9 +99,12 @@ record GuestContext(
                         .filter(job -> !StorageTypes.isSet(job, "disable"))
                         .map(job -> job.id().split("-", 2)[0])
                         .collect(Collectors.toSet());
+        Set<String> cpuModels =
+                files.sections(CPU_MODELS).stream().map(Section::id).collect(Collectors.toSet());
         // With fewer than two nodes, HA only restarts guests.
         Set<String> movable = files.members().size() < 2 ? Set.of() : movable(files);
-        return new GuestContext(storages, mappings, witnesses(files), movable, replicated);
+        return new GuestContext(
+                storages, mappings, cpuModels, witnesses(files), movable, replicated);
     }
 
     /** Whether the same content of a guest can have other faults in another context. */
@@ -111,6 +117,7 @@ record GuestContext(
     boolean differsForAll(GuestContext other) {
         return !storages.equals(other.storages)
                 || !mappings.equals(other.mappings)
+                || !cpuModels.equals(other.cpuModels)
                 || !witnesses.equals(other.witnesses);
     }
 

@@ -67,7 +67,7 @@ public final class IncrementalCheck {
                                     GuestCheck.of(files, context),
                                     HaCheck.of(files, context),
                                     ClusterCheck.of(files, context, node),
-                                    BackupCheck.of(files))
+                                    BackupCheck.of(files, context))
                             .flatMap(List::stream)
                             .toList();
             isStale = false;

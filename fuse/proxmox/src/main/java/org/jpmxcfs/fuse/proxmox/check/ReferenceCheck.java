@@ -88,6 +88,7 @@ final class ReferenceCheck {
             }
         }
         known(Target.STORAGE).add("local"); // Proxmox has it without a definition, too
+        known(Target.IPAM).add("pve"); // likewise
         known(Target.USER).add(UserFile.ROOT);
         files.users(EntryType.USER).forEach(user -> known(Target.USER).add(user.id()));
         files.users(EntryType.TOKEN).forEach(token -> known(Target.USER).add(token.id()));
@@ -122,7 +123,10 @@ final class ReferenceCheck {
     private static ConfigFault faultOf(FindingCode code, String path, Mention mention) {
         Named named = mention.named();
         boolean isToken = named.target() == Target.USER && named.name().matches(".+!.+");
-        String kind = isToken ? "token" : named.target().name().toLowerCase(Locale.ROOT);
+        String kind =
+                isToken
+                        ? "token"
+                        : named.target().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         String text =
                 "names %s %s, which does not exist".formatted(kind, Printable.name(named.name()));
         String where = mention.part().startsWith("line ") ? "" : mention.part();

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.proxmox.check;
 import static org.jpmxcfs.fuse.proxmox.StorageTypes.isSet;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 
 /** Finds settings that Proxmox's API never writes together, although each is valid by itself. */
@@ -24,6 +26,8 @@ final class SettingsCheck {
     private static final String JOBS = "jobs.cfg";
     private static final String RULES = "ha/rules.cfg";
     private static final String RESOURCES = "ha/resources.cfg";
+    private static final String ZONES = "sdn/zones.cfg";
+    private static final String VNETS = "sdn/vnets.cfg";
     private static final String NOTIFICATIONS = "notifications.cfg";
     private static final String BUILT_IN_TARGET = "mail-to-root";
 
@@ -33,7 +37,10 @@ final class SettingsCheck {
                     new Claim("domains.cfg", "several realms are the %s", SettingsCheck::asDefault),
                     new Claim(RULES, "%s is in several node affinity rules", SettingsCheck::placed),
                     new Claim("replication.cfg", "several jobs replicate %s", SettingsCheck::copy),
-                    new Claim("sdn/vnets.cfg", "several VNets have %s", SettingsCheck::tag));
+                    new Claim(
+                            ZONES,
+                            "several zones have vrf-vxlan %s",
+                            zone -> zone.values("vrf-vxlan")));
 
     private record Claim(String path, String words, Function<Section, List<String>> of) {}
 
@@ -54,6 +61,8 @@ final class SettingsCheck {
         check.checkAffinities();
         check.checkResources();
         check.checkTargets();
+        check.checkTags();
+        check.checkSubnets();
         return check.faults.toList();
     }
 
@@ -96,11 +105,6 @@ final class SettingsCheck {
     private static List<String> copy(Section job) {
         String guest = job.id().split("-", 2)[0];
         return job.values("target").stream().map(node -> guest + " to " + node).toList();
-    }
-
-    private static List<String> tag(Section vnet) {
-        String zone = vnet.property("zone").orElse("");
-        return vnet.values("tag").stream().map(tag -> "tag " + tag + " of " + zone).toList();
     }
 
     /** The guests of an HA rule that is in effect. */
@@ -207,6 +211,53 @@ final class SettingsCheck {
                 }
             }
         }
+    }
+
+    /** A VLAN tag is unique in its zone, a VXLAN id in the cluster. */
+    private void checkTags() {
+        Set<String> overlays =
+                files.sections(ZONES).stream()
+                        .filter(zone -> zone.type().equals("vxlan") || zone.type().equals("evpn"))
+                        .map(Section::id)
+                        .collect(Collectors.toSet());
+        checkClaim(new Claim(VNETS, "several VNets have %s", vnet -> tags(vnet, overlays)));
+    }
+
+    private static List<String> tags(Section vnet, Set<String> overlays) {
+        String zone = vnet.property("zone").orElse("");
+        return vnet.values("tag").stream()
+                .map(
+                        tag ->
+                                overlays.contains(zone)
+                                        ? "VXLAN id " + tag
+                                        : "tag " + tag + " of " + zone)
+                .toList();
+    }
+
+    private void checkSubnets() {
+        Map<String, Section> vnets = new HashMap<>();
+        files.sections(VNETS).forEach(vnet -> vnets.put(vnet.id(), vnet));
+        for (Section subnet : files.sections(Subnet.PATH)) {
+            subnet.property("vnet").map(vnets::get).ifPresent(vnet -> checkSubnet(subnet, vnet));
+        }
+    }
+
+    private void checkSubnet(Section subnet, Section vnet) {
+        if (isSet(vnet, "vlanaware")) {
+            addSubnetConflict(subnet, vnet, "is VLAN aware");
+        }
+        if (Subnet.of(subnet.id()).filter(it -> !vnet.has("zone", it.zone())).isPresent()) {
+            addSubnetConflict(subnet, vnet, "is in another zone");
+        }
+    }
+
+    private void addSubnetConflict(Section subnet, Section vnet, String reason) {
+        add(
+                FindingCode.CONFLICTING_SETTINGS,
+                Subnet.PATH,
+                subnet.id(),
+                "belongs to vnet %s, which %s".formatted(Printable.name(vnet.id()), reason),
+                ConfigFiles.oneOf(Subnet.PATH, VNETS));
     }
 
     private void addConflict(String path, String section, String text) {

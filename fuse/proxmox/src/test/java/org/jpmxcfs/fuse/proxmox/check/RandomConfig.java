@@ -33,7 +33,7 @@ final class RandomConfig {
                     "smbios1: uuid=11111111-2222-4333-8444-55555555555<1|2|3|4|5|6>\n",
                     "scsi0: " + STORAGE + ":vm-" + ID + "-disk-0<|,replicate=0>\n",
                     "scsi1: </dev/disk/by-id/x|/dev/disk/by-id/y|none,media=cdrom>\n",
-                    "<hostpci0: mapping=gpu|usb0: mapping=key|virtiofs0: share|cores: 2>\n");
+                    "<hostpci0: mapping=gpu|usb0: mapping=key|virtiofs0: share|cpu: custom-own>\n");
 
     private static final Map<String, String> OTHERS =
             new TreeMap<>(
@@ -55,7 +55,9 @@ final class RandomConfig {
                                             + ":root@pam:NoAccess:\n"),
                             Map.entry(
                                     "jobs.cfg",
-                                    "vzdump: j\n\t<all 1|pool web|vmid 101|node c>\n<||\tvmid 102>\n"),
+                                    "vzdump: j\n\t<all 1|pool web|vmid 101|node c>\n<||\tvmid 102>\n\nvzdump: k\n\tstorage "
+                                            + STORAGE),
+                            Map.entry("virtual-guest/cpu-models.conf", "cpu-model: <own|other>\n"),
                             Map.entry("sdn/zones.cfg", "simple: z\n<|\tipam pve|\tipam pve>\n"),
                             Map.entry("sdn/subnets.cfg", "subnet: z-10.<1|2>.0.0-24\n"),
                             Map.entry(

@@ -15,13 +15,19 @@ class SettingsCheckTest {
     private static final Map<String, String> TREE =
             Map.of(
                     "nodes/a/qemu-server/100.conf",
-                            "scsi0: nas:vm-100-disk-0|ide2: cd:iso/x.iso,media=cdrom|",
-                    "nodes/a/qemu-server/101.conf", "",
-                    "storage.cfg", "nfs: nas||nfs: cd|>content iso|",
-                    "ha/resources.cfg", "vm: 100||vm: 101|",
-                    "sdn/zones.cfg", "simple: z|>ipam pve||simple: y|",
+                    "scsi0: nas:vm-100-disk-0|ide2: cd:iso/x.iso,media=cdrom|",
+                    "nodes/a/qemu-server/101.conf",
+                    "",
+                    "storage.cfg",
+                    "nfs: nas||nfs: cd|>content iso|",
+                    "ha/resources.cfg",
+                    "vm: 100||vm: 101|",
+                    "sdn/zones.cfg",
+                    "simple: z|>ipam pve||simple: y|",
+                    "sdn/controllers.cfg",
+                    "evpn: c|",
                     "sdn/pve-ipam-state.json",
-                            "{\"zones\":{\"z\":{\"subnets\":{\"10.1.0.0/24\":{}}}}}");
+                    "{\"zones\":{\"z\":{\"subnets\":{\"10.1.0.0/24\":{}}}}}");
 
     @ParameterizedTest(name = "{2}")
     @CsvSource(
@@ -39,6 +45,12 @@ class SettingsCheckTest {
                     replication.cfg; local: 100-0|>target a||local: 100-1|>target a|; 100-0 and 100-1: several jobs replicate 100 to a
                     sdn/vnets.cfg; vnet: v|>zone z|>tag 5||vnet: w|>zone z|>tag 5|; v and w: several VNets have tag 5 of z
                     sdn/subnets.cfg; subnet: z-10.2.0.0-24|; z-10.2.0.0-24: has no entry in the IPAM, so guests get no address from it: remove its section, and create it in Proxmox
+                    sdn/zones.cfg; evpn: z|>vrf-vxlan 7||evpn: y|>vrf-vxlan 7|; y and z: several zones have vrf-vxlan 7
+                    sdn/zones.cfg; evpn: z|>controller gone|; z: names controller gone, which does not exist
+                    sdn/zones.cfg; simple: z|>ipam gone|; z: names ipam gone, which does not exist
+                    sdn/zones.cfg; simple: z|>reversedns gone|; z: names dns server gone, which does not exist
+                    nodes/a/qemu-server/101.conf; cpu: hidden=1,cputype=custom-gone|; line 1: names cpu model gone, which does not exist
+                    jobs.cfg; vzdump: j|>storage cd|; j: uses storage cd, whose content lacks backup, so it fails
                     notifications.cfg; matcher: m|>target gone|; m: names target gone, which does not exist
                     """)
     void shouldFindWhatTheApiWouldRefuse(String path, String content, String finding) {
@@ -56,6 +68,9 @@ class SettingsCheckTest {
                     mapping/pci.cfg; gpu|>map node=a,id=1:1|>map node=a,id=1:2|
                     sdn/vnets.cfg; vnet: v|>zone z|>tag 5||vnet: w|>zone y|>tag 5|
                     sdn/subnets.cfg; subnet: z-10.1.0.0-24||subnet: y-10.2.0.0-24|
+                    sdn/zones.cfg; evpn: z|>controller c|>ipam pve|
+                    nodes/a/qemu-server/101.conf; cpu: host|
+                    jobs.cfg; vzdump: j|>enabled 0|>storage cd||vzdump: k|>storage nas|
                     notifications.cfg; matcher: m|>target mail-to-root|>target g||gotify: g|
                     """)
     void shouldAcceptWhatTheApiWrites(String path, String content) {
@@ -79,6 +94,25 @@ class SettingsCheckTest {
                                 content,
                                 "ha/rules.cfg",
                                 "node-affinity: r|>resources vm:100|")));
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    vnet: v|>zone z|>vlanaware 1|; sdn/subnets.cfg, z-10.1.0.0-24: belongs to vnet v, which is VLAN aware
+                    vnet: v|>zone y|; sdn/subnets.cfg, z-10.1.0.0-24: belongs to vnet v, which is in another zone
+                    vnet: v|>zone z|>tag 5||vnet: w|>zone y|>tag 5|; sdn/vnets.cfg, v and w: several VNets have VXLAN id 5
+                    """)
+    void shouldFindVnetsThatDoNotFitTheirZonesOrSubnets(String vnets, String finding) {
+        Map<String, String> sdn =
+                Map.of(
+                        "sdn/zones.cfg", "vxlan: z||evpn: y|",
+                        "sdn/vnets.cfg", vnets,
+                        "sdn/subnets.cfg", "subnet: z-10.1.0.0-24|>vnet v|");
+
+        assertEquals(List.of(finding), findings(sdn));
     }
 
     private static List<String> findings(Map<String, String> changes) {
