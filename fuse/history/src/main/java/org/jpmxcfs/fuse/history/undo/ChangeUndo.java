@@ -20,7 +20,7 @@ import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.proxmox.Disk;
-import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -109,7 +109,7 @@ final class ChangeUndo {
             }
         }
         requireSameGuests(NamedGuests.between(before, draft), draft);
-        requireSameHolders(before, draft, takenBack);
+        new ReusedNames(context.view, change.head(), takenBack).check(before, draft);
         entries.stream()
                 .filter(entry -> entry.is(Treatment.PARTLY_REVERSED))
                 .forEach(entry -> draft.note(entry.verdict.text()));
@@ -186,21 +186,6 @@ final class ChangeUndo {
         }
     }
 
-    /** Refuses to give rights to a later user, or the like, that has reused a name. */
-    private void requireSameHolders(Draft before, Draft draft, Set<Long> takenBack)
-            throws IOException {
-        for (ChangedFile file : change.files()) {
-            if (file.path().equals(UserFile.PATH)) {
-                ReusedNames.requireNone(
-                        Draft.changes(
-                                file.path(),
-                                before.content(file.path()),
-                                draft.content(file.path())),
-                        new LaterChanges(context.view, context.versions, file, takenBack).all());
-            }
-        }
-    }
-
     /** One more than the last entry up to the change at which a guest appeared; 0 if none. */
     private long lastBirth(GuestLife life) {
         return life.periods().stream()
@@ -221,9 +206,22 @@ final class ChangeUndo {
                     && !(TreePaths.isSecret(path)
                             && lines(before, path).containsAll(lines(after, path)))) {
                 secrets.add(entry.verdict.text());
+            } else if (entry.event instanceof Event.FileChanged
+                    && gainsSecret(path, before, after)) {
+                secrets.add(entry.object.key() + ": a line with an earlier secret comes back");
             }
         }
         return secrets;
+    }
+
+    /** The view has no contents of files without settings, so the table cannot know this. */
+    private static boolean gainsSecret(String path, Draft before, Draft after) throws IOException {
+        Set<String> present = Set.copyOf(lines(before, path));
+        return lines(after, path).stream()
+                .anyMatch(
+                        line ->
+                                !present.contains(line)
+                                        && !SecretSettings.placesIn(line).isEmpty());
     }
 
     private static List<String> lines(Draft draft, String path) throws IOException {

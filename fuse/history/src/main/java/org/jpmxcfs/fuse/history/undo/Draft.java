@@ -14,8 +14,6 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** The present tree as it would be after the changes that were taken back so far. */
@@ -27,6 +25,7 @@ final class Draft {
     private final SortedMap<String, Boolean> directories = new TreeMap<>(); // whether it exists
     private final Map<Long, Long> broughtBack = new TreeMap<>(); // lives by the ids of guests
     private final List<String> notes = new ArrayList<>();
+    private final List<String> findings = new ArrayList<>();
 
     Draft(RestorationTarget target) throws IOException {
         this.target = target;
@@ -43,6 +42,7 @@ final class Draft {
         directories.putAll(other.directories);
         broughtBack.putAll(other.broughtBack);
         notes.addAll(other.notes);
+        findings.addAll(other.findings);
     }
 
     SharedFiles tree() {
@@ -66,14 +66,6 @@ final class Draft {
         return files.keySet().stream()
                 .filter(path -> !files.get(path).equals(original.files.get(path)))
                 .toList();
-    }
-
-    /** The objects that differ between two contents of a file; none if one cannot be read. */
-    static List<ObjectChange> changes(
-            String path, Optional<byte[]> before, Optional<byte[]> after) {
-        return ObjectFile.read(path, before)
-                .flatMap(earlier -> ObjectFile.read(path, after).map(earlier::changesTo))
-                .orElse(List.of());
     }
 
     /** The configurations of all guests. */
@@ -125,6 +117,15 @@ final class Draft {
 
     List<String> notes() {
         return List.copyOf(notes);
+    }
+
+    /** Adds a finding that only the history shows, and not the files. */
+    void addFinding(String finding) {
+        findings.add(finding);
+    }
+
+    List<String> findings() {
+        return List.copyOf(findings);
     }
 
     /** Whether it has other files or directories than the draft that it was copied from. */

@@ -53,15 +53,9 @@ final class LaterChanges {
             throws IOException {
         this.undone = undone;
         this.versions = versions;
-        ChangeFilter since =
-                new ChangeFilter(
-                        Optional.of(Moment.after(undone.indexAfter())),
-                        Optional.empty(),
-                        Optional.empty(),
-                        path -> isSameFile(path, undone.path()));
         for (Subject subject : subjects(view)) {
             view.forEach(
-                    new ChangeQuery(subject, since, Optional.empty(), Optional.empty(), true),
+                    query(subject, undone.path(), undone.indexAfter()),
                     change -> {
                         for (ChangedFile file : change.files()) {
                             if (file.indexAfter() > undone.indexAfter()
@@ -73,6 +67,17 @@ final class LaterChanges {
                     });
         }
         all.sort(Comparator.comparingLong(later -> later.file.indexAfter()));
+    }
+
+    /** Asks for all changes of a file after an entry. */
+    static ChangeQuery query(Subject subject, String path, long index) {
+        ChangeFilter since =
+                new ChangeFilter(
+                        Optional.of(Moment.after(index)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        other -> isSameFile(other, path));
+        return new ChangeQuery(subject, since, Optional.empty(), Optional.empty(), true);
     }
 
     private List<Subject> subjects(HistoryView view) throws IOException {

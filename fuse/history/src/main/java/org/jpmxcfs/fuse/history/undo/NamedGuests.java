@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -32,7 +33,7 @@ record NamedGuests(Set<Long> all, Set<Long> gaining) {
 
     /** Of objects that belong to one guest. */
     private void addOwners(String path, Optional<byte[]> before, Optional<byte[]> after) {
-        for (ObjectChange change : Draft.changes(path, before, after)) {
+        for (ObjectChange change : ObjectFile.changes(path, before, after)) {
             change.key()
                     .guest()
                     .ifPresent(id -> add(id, change.effect() != ObjectChange.Effect.REMOVED));

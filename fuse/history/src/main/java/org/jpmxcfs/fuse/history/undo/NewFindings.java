@@ -38,6 +38,7 @@ final class NewFindings {
         if (plan.actions().isEmpty()) {
             return findings;
         }
+        findings.addAll(draft.findings());
         for (ConfigFault fault : plan.addedFaults()) {
             // The next guest with that id would inherit the permission.
             if (!fault.finding().hint() || fault.code() == FindingCode.PERMISSION_WITHOUT_GUEST) {
@@ -101,7 +102,7 @@ final class NewFindings {
     private static void addDependents(
             Draft draft, RestorationPlan.Action action, List<String> findings) throws IOException {
         for (ObjectChange change :
-                Draft.changes(action.path(), action.present(), action.wanted())) {
+                ObjectFile.changes(action.path(), action.present(), action.wanted())) {
             ObjectKey key = change.key();
             if (change.effect() != ObjectChange.Effect.REMOVED) {
                 continue;

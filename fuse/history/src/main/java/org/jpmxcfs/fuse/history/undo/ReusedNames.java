@@ -1,88 +1,123 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.objects.Dependencies;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.util.RefusedException;
 
-/** Keeps old rights from a later user, token, group, role or pool of the same name. */
+/**
+ * Notices that an undo brings back a name whose object was replaced or removed since.
+ *
+ * <p>Rights never go to a later object of the same name. Any other use of one is a finding, because
+ * the administrator may have created it as a replacement. What an undo has brought back is the same
+ * object as before.
+ */
 final class ReusedNames {
-    private static final String POOL_PATH = "/pool/";
+    /** The kinds whose absence {@code check} does not report. */
+    private static final Set<ObjectKind> UNCHECKED = Set.of(ObjectKind.VNET, ObjectKind.REALM);
 
-    private ReusedNames() {}
+    private final HistoryView view;
+    private final ChangeHead undone;
+    private final Set<Long> takenBack;
+    private final Set<String> searchedFiles = new HashSet<>();
+    private final Map<ObjectKey, ChangeHead> creations = new HashMap<>();
+    private final Map<ObjectKey, ChangeHead> removals = new HashMap<>(); // of what is still gone
 
-    /**
-     * Refuses edits of {@code user.cfg} that grant something to what a later change has created.
-     * What an undo has brought back is the same object as before.
-     */
-    static void requireNone(List<ObjectChange> edits, List<Change> later) throws RefusedException {
-        Set<ObjectKey> granted = new HashSet<>();
-        edits.forEach(edit -> addGranted(edit, granted));
-        edits.stream().filter(ReusedNames::isCreation).forEach(edit -> granted.remove(edit.key()));
-        for (Change change : later) {
-            if (change.head().undo().isPresent()) {
-                continue;
-            }
-            for (ChangedFile file : change.files()) {
-                for (ObjectChange object : file.objects()) {
-                    if (isCreation(object) && granted.contains(object.key())) {
-                        throw refusal(object.key(), change);
+    /** Looks at the changes after one, without those that the same undo has taken back. */
+    ReusedNames(HistoryView view, ChangeHead undone, Set<Long> takenBack) {
+        this.view = view;
+        this.undone = undone;
+        this.takenBack = takenBack;
+    }
+
+    /** Checks the edits from one draft to the next, and adds their findings to the latter. */
+    void check(Draft before, Draft draft) throws IOException {
+        Map<String, List<ObjectChange>> edits = new LinkedHashMap<>();
+        for (String path : draft.pathsChangedSince(before)) {
+            edits.put(path, ObjectFile.changes(path, before.content(path), draft.content(path)));
+        }
+        Set<ObjectKey> broughtBack =
+                edits.values().stream()
+                        .flatMap(List::stream)
+                        .filter(edit -> edit.effect() == ObjectChange.Effect.ADDED)
+                        .map(ObjectChange::key)
+                        .collect(Collectors.toSet());
+        for (Map.Entry<String, List<ObjectChange>> file : edits.entrySet()) {
+            for (ObjectChange edit : file.getValue()) {
+                for (ObjectKey named : Dependencies.addedBy(edit)) {
+                    if (!broughtBack.contains(named)) {
+                        findingOf(file.getKey(), named)
+                                .map(finding -> Printable.line(edit.key() + ": " + finding))
+                                .ifPresent(draft::addFinding);
                     }
                 }
             }
         }
     }
 
-    private static boolean isCreation(ObjectChange change) {
-        return change.effect() == ObjectChange.Effect.ADDED;
-    }
-
-    private static void addGranted(ObjectChange edit, Set<ObjectKey> granted) {
-        ObjectKey key = edit.key();
-        if (key.kind() == ObjectKind.PERMISSION) {
-            edit.settings().stream()
-                    .filter(role -> role.after().isPresent())
-                    .forEach(role -> addPermission(key.name(), role.name(), granted));
-        } else if (key.kind() == ObjectKind.GROUP) {
-            edit.setting("users").map(SettingChange::added).stream()
-                    .flatMap(List::stream)
-                    .forEach(user -> granted.add(holder(user)));
-        } else if (key.kind() == ObjectKind.TOKEN && isCreation(edit)) {
-            granted.add(holder(key.name().split("!", 2)[0]));
+    /** What is wrong with a name that comes back in a file. For rights it is a refusal. */
+    private Optional<String> findingOf(String path, ObjectKey named) throws IOException {
+        search(Dependencies.fileOf(named));
+        if (!creations.containsKey(named)) {
+            return Optional.ofNullable(removals.get(named))
+                    .filter(removal -> UNCHECKED.contains(named.kind()))
+                    .map(
+                            removal ->
+                                    "%s was removed by change %d"
+                                            .formatted(named, removal.number()));
         }
-    }
-
-    private static void addPermission(String pathAndHolder, String role, Set<ObjectKey> granted) {
-        int space = pathAndHolder.lastIndexOf(' ');
-        granted.add(holder(pathAndHolder.substring(space + 1)));
-        granted.add(new ObjectKey(ObjectKind.ROLE, role));
-        if (pathAndHolder.startsWith(POOL_PATH)) {
-            String pool = pathAndHolder.substring(POOL_PATH.length(), space);
-            granted.add(new ObjectKey(ObjectKind.POOL, pool));
-        }
-    }
-
-    private static ObjectKey holder(String name) {
-        if (name.startsWith("@")) {
-            return new ObjectKey(ObjectKind.GROUP, name.substring(1));
-        }
-        return new ObjectKey(name.contains("!") ? ObjectKind.TOKEN : ObjectKind.USER, name);
-    }
-
-    private static RefusedException refusal(ObjectKey key, Change creation) {
-        return new RefusedException(
+        String reason =
                 "%s is another %s now, which change %d has created"
-                        .formatted(
-                                Printable.line(key.toString()),
-                                key.kind().label(),
-                                creation.head().number()),
-                "if that one is meant, make the change in Proxmox");
+                        .formatted(named, named.kind().label(), creations.get(named).number());
+        if (path.equals(UserFile.PATH)) {
+            throw new RefusedException(
+                    Printable.line(reason), "if that one is meant, make the change in Proxmox");
+        }
+        return Optional.of(reason);
+    }
+
+    /** Notes the later creations and removals in a file, once. */
+    private void search(String path) throws IOException {
+        if (!searchedFiles.add(path)) {
+            return;
+        }
+        view.forEach(
+                LaterChanges.query(new Subject.OfPath(path), path, undone.firstIndex()),
+                change -> {
+                    long number = change.head().number();
+                    if (number != undone.number() && !takenBack.contains(number)) {
+                        change.files().stream()
+                                .flatMap(file -> file.objects().stream())
+                                .forEach(object -> note(change.head(), object));
+                    }
+                    return true;
+                });
+    }
+
+    private void note(ChangeHead change, ObjectChange object) {
+        if (object.effect() == ObjectChange.Effect.REMOVED) {
+            removals.put(object.key(), change);
+        } else if (object.effect() == ObjectChange.Effect.ADDED) {
+            removals.remove(object.key());
+            if (change.undo().isEmpty()) {
+                creations.put(object.key(), change);
+            }
+        }
     }
 }

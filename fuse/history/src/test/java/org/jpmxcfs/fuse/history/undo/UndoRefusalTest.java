@@ -184,6 +184,28 @@ class UndoRefusalTest {
     }
 
     @Test
+    void shouldNotRemoveACpuModelThatAGuestUses() throws IOException {
+        bench.files().makeDirectory("virtual-guest");
+        long created = bench.save("virtual-guest/cpu-models.conf", "cpu-model: own\n");
+        bench.save(GUEST, "cpu: custom-own\n");
+
+        assertContains("names cpu model own", bench.refusal(created));
+    }
+
+    @Test
+    void shouldNameASecretThatReturnsInAFileWithoutSettings() throws IOException {
+        String conf = "[client]\nrgw_password = %s\n\n[global]\nosd_pool_default_size = %d\n";
+        bench.save("ceph.conf", conf.formatted("Leaked", 3));
+        long replaced = bench.save("ceph.conf", conf.formatted("Fresh", 3));
+        long resized = bench.save("ceph.conf", conf.formatted("Fresh", 2));
+
+        assertEquals(List.of(), bench.carryOut(bench.plan(undo -> undo.of(resized))).notes());
+        assertEquals(
+                List.of("file ceph.conf: a line with an earlier secret comes back"),
+                bench.carryOut(bench.plan(undo -> undo.of(replaced))).notes());
+    }
+
+    @Test
     void shouldNameWhatHoldsOnToANewGuest() throws IOException {
         String base = "nas:103/base-103-disk-0.qcow2";
         long created = bench.save(GUEST, "protection: 1\nscsi0: " + base + "\ntemplate: 1\n");
@@ -239,6 +261,7 @@ class UndoRefusalTest {
                     user:zed@pve:1:0:::::: | token:zed@pve!ci:0:0:: | '' | user zed@pve
                     token:ben@pve!ci:0:1:: | acl:1:/:ben@pve!ci:Administrator: | '' | token ben@pve!ci
                     group:ops::: | acl:1:/:@ops:Administrator: | '' | group ops
+                    group:ops::: | acl:1:/access/groups/ops:ben@pve:Administrator: | '' | group ops
                     role:Own:VM.Audit: | acl:1:/:ben@pve:Own: | '' | role Own
                     pool:web:::: | acl:1:/pool/web:ben@pve:Administrator: | '' | pool web
                     """)

@@ -136,6 +136,14 @@ public final class ObjectFile {
         return ObjectChange.between(objects, later.objects);
     }
 
+    /** What differs between two contents of a file; nothing if one cannot be read as objects. */
+    public static List<ObjectChange> changes(
+            String path, Optional<byte[]> before, Optional<byte[]> after) {
+        return read(path, before)
+                .flatMap(earlier -> read(path, after).map(earlier::changesTo))
+                .orElse(List.of());
+    }
+
     /** This file, whose edits write a value in the spelling that another version has for it. */
     public ObjectFile spelledLike(ObjectFile other) {
         return new ObjectFile(form, text, other.lines());

@@ -59,6 +59,11 @@ public enum ObjectKind {
         return label;
     }
 
+    /** The file that has a section for each object of this kind, if there is one. */
+    public Optional<String> sectionFile() {
+        return Optional.of(sectionFile).filter(path -> !path.isEmpty());
+    }
+
     public boolean isGuest() {
         return this == VM || this == CONTAINER;
     }

@@ -1,0 +1,153 @@
+package org.jpmxcfs.fuse.proxmox.objects;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.Device;
+import org.jpmxcfs.fuse.proxmox.Field;
+import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.Reference;
+import org.jpmxcfs.fuse.proxmox.References;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+
+/**
+ * The objects that an edit makes another one depend on, apart from guests, nodes and the storages
+ * of disks.
+ *
+ * <p>Beside the rows of {@link Reference}, these are names that need not exist for Proxmox, such as
+ * the path of a permission, or a bridge, which may be a VNet.
+ */
+public final class Dependencies {
+    /** The paths of permissions. The group is the name of the object. */
+    private static final Map<ObjectKind, Pattern> PATHS =
+            Map.of(
+                    ObjectKind.POOL, Pattern.compile("/pool/(.+)"),
+                    ObjectKind.STORAGE, Pattern.compile("/storage/([^/]+)"),
+                    ObjectKind.GROUP, Pattern.compile("/access/groups/([^/]+)"),
+                    ObjectKind.REALM, Pattern.compile("/access/realm/([^/]+)"),
+                    ObjectKind.ZONE, Pattern.compile("/sdn/zones/([^/]+)"),
+                    ObjectKind.VNET, Pattern.compile("/sdn/zones/[^/]+/([^/]+)"),
+                    ObjectKind.PCI_MAPPING, Pattern.compile("/mapping/pci/([^/]+)"),
+                    ObjectKind.USB_MAPPING, Pattern.compile("/mapping/usb/([^/]+)"),
+                    ObjectKind.DIRECTORY_MAPPING, Pattern.compile("/mapping/dir/([^/]+)"));
+
+    /** These exist before Proxmox first writes them to their file. */
+    private static final Set<ObjectKey> BUILT_IN =
+            Set.of(
+                    new ObjectKey(ObjectKind.USER, UserFile.ROOT),
+                    new ObjectKey(ObjectKind.REALM, "pam"),
+                    new ObjectKey(ObjectKind.REALM, "pve"),
+                    new ObjectKey(ObjectKind.STORAGE, "local"),
+                    new ObjectKey(ObjectKind.IPAM, "pve"));
+
+    private Dependencies() {}
+
+    /** What the object names after the edit, and did not name in that setting before. */
+    public static Set<ObjectKey> addedBy(ObjectChange edit) {
+        Set<ObjectKey> added = new LinkedHashSet<>();
+        if (edit.effect() == ObjectChange.Effect.ADDED) {
+            ownerOf(edit.key()).ifPresent(added::add);
+        }
+        for (SettingChange setting : edit.settings()) {
+            Set<ObjectKey> named = namedIn(edit.key(), setting.name(), setting.added());
+            // A role that gets another value is granted anew: it may propagate now.
+            if (edit.key().kind() != ObjectKind.PERMISSION) {
+                named.removeAll(namedIn(edit.key(), setting.name(), setting.removed()));
+            }
+            added.addAll(named);
+        }
+        added.removeAll(BUILT_IN);
+        return added;
+    }
+
+    /** The file that defines one of the objects that {@link #addedBy} returns. */
+    public static String fileOf(ObjectKey dependency) {
+        return dependency.kind().sectionFile().orElse(UserFile.PATH);
+    }
+
+    private static Optional<ObjectKey> ownerOf(ObjectKey key) {
+        String name = key.name();
+        return switch (key.kind()) {
+            case TOKEN -> Optional.of(holder(name.split("!", 2)[0]));
+            case USER ->
+                    Optional.of(
+                            new ObjectKey(
+                                    ObjectKind.REALM, name.substring(name.lastIndexOf('@') + 1)));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Set<ObjectKey> namedIn(ObjectKey key, String setting, List<String> items) {
+        return items.stream()
+                .flatMap(item -> namedIn(key, new Field(setting, item, 0)))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private static Stream<ObjectKey> namedIn(ObjectKey key, Field item) {
+        return switch (key.kind()) {
+            case PERMISSION -> ofPermission(key.name(), item.name());
+            case GROUP ->
+                    item.name().equals("users") ? Stream.of(holder(item.value())) : Stream.empty();
+            case POOL ->
+                    item.name().equals("storage")
+                            ? Stream.of(new ObjectKey(ObjectKind.STORAGE, item.value()))
+                            : Stream.empty();
+            case VM, CONTAINER -> key.isSnapshot() ? Stream.empty() : ofGuest(item);
+            default ->
+                    key.kind().sectionFile().stream()
+                            .flatMap(path -> References.namesInProperty(path, item).stream())
+                            .flatMap(Dependencies::keysOf);
+        };
+    }
+
+    private static Stream<ObjectKey> ofPermission(String pathAndHolder, String role) {
+        int space = pathAndHolder.lastIndexOf(' ');
+        Stream.Builder<ObjectKey> named = Stream.builder();
+        named.add(holder(pathAndHolder.substring(space + 1)));
+        named.add(new ObjectKey(ObjectKind.ROLE, role));
+        PATHS.forEach(
+                (kind, form) -> {
+                    Matcher path = form.matcher(pathAndHolder.substring(0, space));
+                    if (path.lookingAt()) {
+                        named.add(new ObjectKey(kind, path.group(1)));
+                    }
+                });
+        return named.build();
+    }
+
+    private static Stream<ObjectKey> ofGuest(Field setting) {
+        if (Device.NET.matches(setting.name())) {
+            return Stream.ofNullable(PropertyString.options(setting.value()).get("bridge"))
+                    .map(bridge -> new ObjectKey(ObjectKind.VNET, bridge));
+        }
+        return References.namesInGuest(setting).stream()
+                .filter(named -> named.target() != Reference.Target.STORAGE)
+                .flatMap(Dependencies::keysOf);
+    }
+
+    private static Stream<ObjectKey> keysOf(References.Named named) {
+        if (named.target() == Reference.Target.POOL) {
+            return Stream.of(new ObjectKey(ObjectKind.POOL, named.name()));
+        }
+        return ObjectKind.sectionFiles().stream()
+                .filter(path -> Reference.DEFINITIONS.get(path) == named.target())
+                .map(
+                        path ->
+                                new ObjectKey(
+                                        ObjectKind.ofSectionFile(path).orElseThrow(),
+                                        named.name()));
+    }
+
+    private static ObjectKey holder(String name) {
+        if (name.startsWith("@")) {
+            return new ObjectKey(ObjectKind.GROUP, name.substring(1));
+        }
+        return new ObjectKey(name.contains("!") ? ObjectKind.TOKEN : ObjectKind.USER, name);
+    }
+}
