@@ -17,10 +17,11 @@ clear_up() {
     rm -rf --one-file-system "$TMPDIR"
 }
 
-# Without the variable, grep does not find itself. Those that end meanwhile are errors to it.
-processes() {
-    { env -u TMPDIR grep -lszxF "TMPDIR=$TMPDIR" /proc/[0-9]*/environ || true; } | tr -dc '0-9\n'
-}
+# Without the variable, grep finds neither itself nor tr. Those that end meanwhile are errors to it.
+processes() (
+    export -n TMPDIR
+    { grep -lszxF "TMPDIR=$TMPDIR" /proc/[0-9]*/environ || true; } | tr -dc '0-9\n'
+)
 trap clear_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM HUP
