@@ -122,7 +122,13 @@ final class HistoryServices {
                 Request.Run.class,
                 host.of(
                         new NodeView(
-                                place, hasMount, history.data(), tree::files, history, handlers)));
+                                place,
+                                hasMount,
+                                history.data(),
+                                tree::files,
+                                findings,
+                                history,
+                                handlers)));
         handlers.answer(Request.UpdateView.class, request -> history.updateView());
         handlers.answer(LinkRequests.Check.class, request -> check());
         handlers.answer(LinkRequests.Admit.class, this::admit);

@@ -7,6 +7,7 @@ import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
 
 /**
  * A node as a command inside its history process sees it.
@@ -20,6 +21,7 @@ public record NodeView(
         boolean hasMount,
         DataDirectory data,
         Supplier<SharedFiles> files,
+        TreeCheck findings,
         HistoryService history,
         Handlers handlers) {
     /** Makes the handler that runs commands in the history process. */

@@ -9,8 +9,10 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
@@ -83,7 +85,11 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
                                 .formatted(fixes.size(), last));
             }
         }
-        IncrementalCheck check = IncrementalCheck.of(tree, mount.status().daemon().node());
+        Optional<HostedRun> hosted = HostedRun.current();
+        IncrementalCheck check =
+                hosted.isPresent()
+                        ? hosted.get().check()
+                        : IncrementalCheck.of(tree, mount.status().daemon().node());
         List<ConfigFault> faults = check.faults();
         List<ConfigFault> counted = faults.stream().filter(it -> !it.finding().hint()).toList();
         if (json.isWanted()) {

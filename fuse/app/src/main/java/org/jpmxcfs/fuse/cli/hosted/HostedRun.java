@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.historyprocess.NodeView;
+import org.jpmxcfs.fuse.proxmox.check.IncrementalCheck;
 
 /**
  * One run of a command inside the history process. It stands for what a process would have of its
@@ -110,6 +111,11 @@ public final class HostedRun implements AutoCloseable {
     /** The present tree, for reading. */
     public SharedFiles files() {
         return node.files().get();
+    }
+
+    /** A check of the present tree, which has parsed only the files that changed since the last. */
+    public IncrementalCheck check() {
+        return node.findings().snapshot();
     }
 
     public HistoryService history() {

@@ -42,6 +42,7 @@ class CommandHostTest {
                     new DataDirectory(Path.of("/data")),
                     null,
                     null,
+                    null,
                     new Handlers());
 
     private Duration timeLimit = Duration.ofMinutes(5);

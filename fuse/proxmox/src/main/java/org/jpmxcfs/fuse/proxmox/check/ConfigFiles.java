@@ -69,6 +69,16 @@ final class ConfigFiles {
             List<UserFile.Entry> users,
             Optional<FirewallFile> clusterFirewall) {}
 
+    /** The same files, which can be updated independently. Nothing is parsed again. */
+    ConfigFiles copy() {
+        ConfigFiles copy = new ConfigFiles();
+        copy.guests.putAll(guests);
+        copy.contents.putAll(contents);
+        copy.parsed.putAll(parsed);
+        nodeFiles.forEach((node, paths) -> copy.nodeFiles.put(node, new HashSet<>(paths)));
+        return copy;
+    }
+
     /** Whether the content of a file matters, and not only that it exists. */
     static boolean isRead(String path) {
         return GuestPath.parse(path) != null

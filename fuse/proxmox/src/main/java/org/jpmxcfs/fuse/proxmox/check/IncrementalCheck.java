@@ -16,13 +16,21 @@ import org.jpmxcfs.log.model.TreePaths;
  */
 public final class IncrementalCheck {
     private final String node;
-    private final ConfigFiles files = new ConfigFiles();
+    private final ConfigFiles files;
     private List<ConfigFault> faults = List.of();
     private boolean isStale;
 
     /** A check without files, on the node with this name. */
     public IncrementalCheck(String node) {
         this.node = Names.ofText(node);
+        this.files = new ConfigFiles();
+    }
+
+    /** A copy, which can be updated independently. */
+    IncrementalCheck(IncrementalCheck original) {
+        node = original.node;
+        faults = original.faults();
+        files = original.files.copy();
     }
 
     /** A check with all files of a tree. */

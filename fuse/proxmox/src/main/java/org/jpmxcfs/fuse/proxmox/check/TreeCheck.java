@@ -49,6 +49,17 @@ public final class TreeCheck {
 
     /** The present faults. Only the files that have changed since the last call are read. */
     public synchronized List<ConfigFault> faults() {
+        catchUp();
+        return check.faults();
+    }
+
+    /** A check of the present tree that belongs to the caller, who may update it. */
+    public synchronized IncrementalCheck snapshot() {
+        catchUp();
+        return new IncrementalCheck(check);
+    }
+
+    private void catchUp() {
         Tree tree = trees.get();
         if (!followed.equals(Optional.of(tree))) {
             followed.ifPresent(former -> former.listeners().remove(listener));
@@ -63,7 +74,6 @@ public final class TreeCheck {
             update(tree, areAllNew);
             checkedVersion = version;
         }
-        return check.faults();
     }
 
     private void update(Tree tree, boolean areAllNew) {

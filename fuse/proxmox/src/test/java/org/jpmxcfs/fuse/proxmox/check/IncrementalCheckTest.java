@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -100,6 +101,22 @@ class IncrementalCheckTest {
         save("nodes/a/lrm_status", "{}");
 
         assertSame(first, follower.faults());
+    }
+
+    @Test
+    void shouldKeepASnapshotAndItsSourceApart() throws IOException {
+        TreeCheck follower = new TreeCheck(node::tree, "a");
+        save(GUEST, "scsi0: gone:vm-100-disk-0\n");
+        IncrementalCheck snapshot = follower.snapshot();
+        List<Finding> present = findings(snapshot.faults());
+        assertFalse(present.isEmpty());
+
+        snapshot.update(GUEST, Optional.empty());
+        snapshot.update("storage.cfg", Optional.of(Names.toBytes("nfs: gone\n")));
+        save("ha/groups.cfg", "group: g\n\tnodes a\n");
+
+        assertEquals(List.of(), snapshot.faults());
+        assertEquals(present, findings(follower.faults()));
     }
 
     @Test
