@@ -46,6 +46,10 @@ public enum SecretFile {
         this.entryEnd = entryEnd;
     }
 
+    public String path() {
+        return path;
+    }
+
     public static Optional<SecretFile> at(String path) {
         return Stream.of(values()).filter(file -> file.path.equals(path)).findFirst();
     }

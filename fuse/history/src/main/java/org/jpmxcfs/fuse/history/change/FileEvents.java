@@ -2,13 +2,12 @@ package org.jpmxcfs.fuse.history.change;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.model.Names;
 
@@ -23,13 +22,6 @@ final class FileEvents {
                     "pve-root-ca\\.pem|pve-www\\.key"
                             + "|priv/(pve-root-ca\\.key|authorized_keys|known_hosts)"
                             + "|nodes/[^/]+/(pve-ssl\\.(key|pem)|ssh_known_hosts)");
-
-    /** The file with the secret of one object, which the group names. */
-    private static final Map<ObjectKind, Pattern> SECRETS =
-            Map.of(
-                    ObjectKind.STORAGE, Pattern.compile("priv/storage/([^/]+)\\.(?:pw|enc)"),
-                    ObjectKind.REALM, Pattern.compile("priv/(?:realm|ldap)/([^/]+)\\.pw"),
-                    ObjectKind.METRIC_SERVER, Pattern.compile("priv/metricserver/([^/]+)\\.pw"));
 
     private final Change change;
     private final boolean hasObjects;
@@ -75,14 +67,9 @@ final class FileEvents {
                             file,
                             form.get().eventOf(effect)));
         }
-        SECRETS.forEach(
-                (kind, path) -> {
-                    Matcher name = path.matcher(file.path());
-                    if (name.matches()) {
-                        ObjectKey key = new ObjectKey(kind, Names.toText(name.group(1)));
-                        objects.add(object(key, file, new Event.SecretChanged(file.effect())));
-                    }
-                });
+        SecretOwners.ofFile(file.path())
+                .map(owner -> object(owner, file, new Event.SecretChanged(file.effect())))
+                .ifPresent(objects::add);
         if (file.path().equals(SDN_RUNNING)
                 && file.effect() != Effect.REMOVED
                 && !change.head().isByHand()

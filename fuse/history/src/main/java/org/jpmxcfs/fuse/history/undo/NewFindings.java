@@ -6,18 +6,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
-import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -59,7 +55,7 @@ final class NewFindings {
                                     + ": vcpus exceeds its cores, so it cannot start");
                 }
             } else if (guest == null && action.present().isPresent()) {
-                addDependents(draft, action, findings);
+                findings.addAll(Dependents.of(draft, action));
             }
         }
         return findings;
@@ -94,49 +90,6 @@ final class NewFindings {
                             "%s: it is a linked clone of %s"
                                     .formatted(ObjectFile.keyOf(other), name));
                 }
-            }
-        }
-    }
-
-    /** Adds what still needs a pool or a VNet that an action removes. */
-    private static void addDependents(
-            Draft draft, RestorationPlan.Action action, List<String> findings) throws IOException {
-        for (ObjectChange change :
-                ObjectFile.changes(action.path(), action.present(), action.wanted())) {
-            ObjectKey key = change.key();
-            if (change.effect() != ObjectChange.Effect.REMOVED) {
-                continue;
-            }
-            if (key.kind() == ObjectKind.POOL) {
-                addNestedPools(key, action, findings);
-            } else if (key.kind() == ObjectKind.VNET) {
-                addConnectedGuests(draft, key, findings);
-            }
-        }
-    }
-
-    /** Proxmox keeps a pool for as long as one is nested in it. */
-    private static void addNestedPools(
-            ObjectKey pool, RestorationPlan.Action action, List<String> findings) {
-        ObjectFile.read(action.path(), action.wanted()).stream()
-                .flatMap(file -> file.objects().keySet().stream())
-                .filter(key -> key.kind() == ObjectKind.POOL)
-                .filter(key -> key.name().startsWith(pool.name() + "/"))
-                .forEach(key -> findings.add("%s: it is nested in %s".formatted(key, pool)));
-    }
-
-    /** To {@code check}, the name of a removed VNet could be that of any bridge. */
-    private static void addConnectedGuests(Draft draft, ObjectKey vnet, List<String> findings)
-            throws IOException {
-        for (GuestPath guest : draft.guests()) {
-            if (networkDevices(guest, draft.content(guest.toString()))
-                    .anyMatch(
-                            device ->
-                                    vnet.name()
-                                            .equals(
-                                                    PropertyString.options(device)
-                                                            .get("bridge")))) {
-                findings.add("%s: it is connected to %s".formatted(ObjectFile.keyOf(guest), vnet));
             }
         }
     }
@@ -180,17 +133,9 @@ final class NewFindings {
 
     /** Whether an active or pending network device has a MAC address, given in lower case. */
     private static boolean uses(GuestPath guest, Optional<byte[]> content, String card) {
-        return networkDevices(guest, content)
-                .anyMatch(device -> device.toLowerCase(Locale.ROOT).contains(card));
-    }
-
-    /** The values of the active and pending network devices. */
-    private static Stream<String> networkDevices(GuestPath guest, Optional<byte[]> content) {
         return GuestSettings.read(guest, content).stream()
-                .flatMap(settings -> Stream.of(settings.active(), settings.all()))
-                .flatMap(settings -> settings.entrySet().stream())
-                .filter(setting -> Device.NET.matches(setting.getKey()))
-                .map(Map.Entry::getValue);
+                .flatMap(GuestSettings::networkDevices)
+                .anyMatch(device -> device.toLowerCase(Locale.ROOT).contains(card));
     }
 
     /** Adds a file if it is the firewall of a guest that does not exist. */

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.view.HistoryView;
@@ -19,14 +18,15 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.log.util.RefusedException;
 
 /**
  * Notices that an undo brings back a name whose object was replaced or removed since.
  *
- * <p>Rights never go to a later object of the same name. Any other use of one is a finding, because
- * the administrator may have created it as a replacement. What an undo has brought back is the same
- * object as before.
+ * <p>Rights and secrets never go to a later object of the same name. Any other use of one is a
+ * finding, because the administrator may have created it as a replacement. What an undo has brought
+ * back is the same object as before.
  */
 final class ReusedNames {
     /** The kinds whose absence {@code check} does not report. */
@@ -35,6 +35,7 @@ final class ReusedNames {
     private final HistoryView view;
     private final ChangeHead undone;
     private final Set<Long> takenBack;
+    private final Set<ObjectKey> broughtBack = new HashSet<>();
     private final Set<String> searchedFiles = new HashSet<>();
     private final Map<ObjectKey, ChangeHead> creations = new HashMap<>();
     private final Map<ObjectKey, ChangeHead> removals = new HashMap<>(); // of what is still gone
@@ -52,44 +53,61 @@ final class ReusedNames {
         for (String path : draft.pathsChangedSince(before)) {
             edits.put(path, ObjectFile.changes(path, before.content(path), draft.content(path)));
         }
-        Set<ObjectKey> broughtBack =
-                edits.values().stream()
-                        .flatMap(List::stream)
-                        .filter(edit -> edit.effect() == ObjectChange.Effect.ADDED)
-                        .map(ObjectChange::key)
-                        .collect(Collectors.toSet());
+        edits.values().stream()
+                .flatMap(List::stream)
+                .filter(edit -> edit.effect() == ObjectChange.Effect.ADDED)
+                .forEach(edit -> broughtBack.add(edit.key()));
         for (Map.Entry<String, List<ObjectChange>> file : edits.entrySet()) {
+            checkSecrets(file.getKey(), before, draft);
             for (ObjectChange edit : file.getValue()) {
-                for (ObjectKey named : Dependencies.addedBy(edit)) {
-                    if (!broughtBack.contains(named)) {
-                        findingOf(file.getKey(), named)
-                                .map(finding -> Printable.line(edit.key() + ": " + finding))
-                                .ifPresent(draft::addFinding);
-                    }
-                }
+                checkEdit(file.getKey(), edit, draft);
             }
         }
     }
 
-    /** What is wrong with a name that comes back in a file. For rights it is a refusal. */
-    private Optional<String> findingOf(String path, ObjectKey named) throws IOException {
-        search(Dependencies.fileOf(named));
-        if (!creations.containsKey(named)) {
-            return Optional.ofNullable(removals.get(named))
-                    .filter(removal -> UNCHECKED.contains(named.kind()))
-                    .map(
-                            removal ->
-                                    "%s was removed by change %d"
-                                            .formatted(named, removal.number()));
+    private void checkEdit(String path, ObjectChange edit, Draft draft) throws IOException {
+        for (ObjectKey named : Dependencies.addedBy(edit)) {
+            search(Dependencies.fileOf(named));
+            if (path.equals(UserFile.PATH)) {
+                requireSame(named);
+            }
+            replacementOf(named)
+                    .or(() -> removalOf(named).filter(any -> UNCHECKED.contains(named.kind())))
+                    .map(finding -> Printable.line(edit.key() + ": " + finding))
+                    .ifPresent(draft::addFinding);
         }
-        String reason =
-                "%s is another %s now, which change %d has created"
-                        .formatted(named, named.kind().label(), creations.get(named).number());
-        if (path.equals(UserFile.PATH)) {
+    }
+
+    private void checkSecrets(String path, Draft before, Draft draft) throws IOException {
+        Set<ObjectKey> present = SecretOwners.in(path, before.content(path));
+        for (ObjectKey owner : SecretOwners.in(path, draft.content(path))) {
+            if (!present.contains(owner)) {
+                search(Dependencies.fileOf(owner));
+                requireSame(owner);
+                removalOf(owner)
+                        .map(finding -> Printable.path(path) + ": " + Printable.line(finding))
+                        .ifPresent(draft::addFinding);
+            }
+        }
+    }
+
+    private void requireSame(ObjectKey key) throws RefusedException {
+        Optional<String> reason = replacementOf(key).map(Printable::line);
+        if (reason.isPresent()) {
             throw new RefusedException(
-                    Printable.line(reason), "if that one is meant, make the change in Proxmox");
+                    reason.get(), "if that one is meant, make the change in Proxmox");
         }
-        return Optional.of(reason);
+    }
+
+    private Optional<String> replacementOf(ObjectKey key) {
+        String words = "%s is another %s now, which change %d has created";
+        return Optional.ofNullable(creations.get(key))
+                .map(creation -> words.formatted(key, key.kind().label(), creation.number()));
+    }
+
+    private Optional<String> removalOf(ObjectKey key) {
+        return Optional.ofNullable(removals.get(key))
+                .map(removal -> "%s was removed by change %d".formatted(key, removal.number()));
     }
 
     /** Notes the later creations and removals in a file, once. */
@@ -111,6 +129,9 @@ final class ReusedNames {
     }
 
     private void note(ChangeHead change, ObjectChange object) {
+        if (broughtBack.contains(object.key()) || Dependencies.isBuiltIn(object.key())) {
+            return;
+        }
         if (object.effect() == ObjectChange.Effect.REMOVED) {
             removals.put(object.key(), change);
         } else if (object.effect() == ObjectChange.Effect.ADDED) {

@@ -28,7 +28,7 @@ class ReusedNamesTest {
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         bench = new UndoBench(directory);
-        for (String name : List.of("sdn", "mapping", "virtual-guest")) {
+        for (String name : List.of("sdn", "mapping", "virtual-guest", "priv", "priv/realm")) {
             bench.files().makeDirectory(name);
         }
     }
@@ -105,6 +105,33 @@ class ReusedNamesTest {
         bench.undo(removed);
         bench.undo(moved);
         assertEquals(CARD + "lan\n", bench.text(GUEST));
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    domains.cfg | ldap: old | priv/realm/old.pw | made-up | realm old
+                    user.cfg | user:old@pve:1:0:::::: | priv/shadow.cfg | old:$5$made-up: | user old@pve
+                    user.cfg | user:old@pam:1:0:::::: | priv/tfa.cfg | {"users":{"old@pam":{"totp":[]}}} | user old@pam
+                    """)
+    void shouldKeepASecretWithItsOwner(
+            String file, String definition, String path, String secret, String name)
+            throws IOException {
+        long created = save(file, definition);
+        save(path, secret);
+        assertContains("its secret would go to the next " + name, bench.refusal(created));
+
+        long revoked = bench.task("anna@pve", "edit", files -> files.delete(path));
+        assertFalse(bench.plan(undo -> undo.of(created)).isEmpty());
+        assertFalse(bench.plan(undo -> undo.of(revoked)).isEmpty());
+
+        save(file, "");
+        assertContains(name + " was removed", bench.refusal(revoked));
+
+        save(file, definition);
+        assertContains(name + " is another", bench.refusal(revoked));
     }
 
     @Test

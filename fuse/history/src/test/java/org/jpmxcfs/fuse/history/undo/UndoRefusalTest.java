@@ -184,6 +184,28 @@ class UndoRefusalTest {
     }
 
     @Test
+    void shouldNotRemoveARealmThatHasUsers() throws IOException {
+        long created = bench.save("domains.cfg", "ldap: corp\n\npve: pve\n");
+        assertFalse(bench.plan(undo -> undo.of(created)).isEmpty());
+
+        bench.save("user.cfg", USERS + "user:joe@corp:1:0::::::\n");
+
+        assertContains("user joe@corp: it logs in through realm corp", bench.refusal(created));
+    }
+
+    @Test
+    void shouldNotChangeTheIpamOfAZoneThatHasSubnets() throws IOException {
+        bench.files().makeDirectory("sdn");
+        bench.save("sdn/zones.cfg", "simple: z\n");
+        long chosen = bench.save("sdn/zones.cfg", "simple: z\n\tipam pve\n");
+        assertFalse(bench.plan(undo -> undo.of(chosen)).isEmpty());
+
+        bench.save("sdn/subnets.cfg", "subnet: z-10.1.0.0-24\n");
+
+        assertContains("it depends on the ipam of zone z", bench.refusal(chosen));
+    }
+
+    @Test
     void shouldNotRemoveACpuModelThatAGuestUses() throws IOException {
         bench.files().makeDirectory("virtual-guest");
         long created = bench.save("virtual-guest/cpu-models.conf", "cpu-model: own\n");

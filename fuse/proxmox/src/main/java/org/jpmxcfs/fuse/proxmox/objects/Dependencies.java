@@ -37,7 +37,6 @@ public final class Dependencies {
                     ObjectKind.USB_MAPPING, Pattern.compile("/mapping/usb/([^/]+)"),
                     ObjectKind.DIRECTORY_MAPPING, Pattern.compile("/mapping/dir/([^/]+)"));
 
-    /** These exist before Proxmox first writes them to their file. */
     private static final Set<ObjectKey> BUILT_IN =
             Set.of(
                     new ObjectKey(ObjectKind.USER, UserFile.ROOT),
@@ -62,11 +61,15 @@ public final class Dependencies {
             }
             added.addAll(named);
         }
-        added.removeAll(BUILT_IN);
         return added;
     }
 
-    /** The file that defines one of the objects that {@link #addedBy} returns. */
+    /** Whether an object exists before Proxmox first writes it to its file. */
+    public static boolean isBuiltIn(ObjectKey key) {
+        return BUILT_IN.contains(key);
+    }
+
+    /** The file that defines an object of access control, or one that is a section. */
     public static String fileOf(ObjectKey dependency) {
         return dependency.kind().sectionFile().orElse(UserFile.PATH);
     }

@@ -182,4 +182,12 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     private static String unforced(String removal) {
         return removal.startsWith("!") ? removal.substring(1) : removal;
     }
+
+    /** The values of the active and pending network devices. */
+    public Stream<String> networkDevices() {
+        return Stream.of(active(), all())
+                .flatMap(settings -> settings.entrySet().stream())
+                .filter(setting -> Device.NET.matches(setting.getKey()))
+                .map(Map.Entry::getValue);
+    }
 }
