@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.history.undo.reversal.RuleOrder;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -37,7 +38,11 @@ final class LaterChanges {
     /** A setting that later changes have decided on. */
     record Decision(ObjectKey key, String setting, List<ChangeHead> by) {}
 
-    private record Later(ChangeHead head, ChangedFile file) {}
+    private record Later(ChangeHead head, ChangedFile file) {
+        Change change() {
+            return new Change(head, List.of(file));
+        }
+    }
 
     private record Place(ObjectKey key, String setting) {}
 
@@ -96,7 +101,7 @@ final class LaterChanges {
 
     /** All of them, each with this file alone; oldest first. */
     List<Change> all() {
-        return all.stream().map(later -> new Change(later.head, List.of(later.file))).toList();
+        return all.stream().map(Later::change).toList();
     }
 
     /** Those that touched a setting, an object, or else the file; oldest first. */
@@ -112,6 +117,12 @@ final class LaterChanges {
             throws IOException {
         for (Map.Entry<Place, SettingChange> edit : settings(path, present, planned).entrySet()) {
             Place place = edit.getKey();
+            if (place.key.kind().isFirewall()
+                    && edit.getValue().form() == ValueForm.LINES
+                    && !hasCertainOrder(place, edit.getValue())) {
+                List<ChangeHead> by = touching(Optional.of(place.key), Optional.of(place.setting));
+                return Optional.of(new Decision(place.key, place.setting, by));
+            }
             // The order of lines is merged as text, and unused disks follow from attached ones.
             if (edit.getValue().form() != ValueForm.LINES && !Disk.isUnused(place.setting)) {
                 List<Step> standing = standing(place, edit.getValue());
@@ -122,6 +133,41 @@ final class LaterChanges {
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether the planned rules stand as they would without the undone change. */
+    private boolean hasCertainOrder(Place place, SettingChange planned) throws IOException {
+        List<String> after = rulesIn(versions.after(undone), place);
+        List<String> present = lines(planned.before());
+        if (planned.added().isEmpty() || Set.copyOf(present).containsAll(after)) {
+            return true; // no rule comes back, or none can have lost its neighbour
+        }
+        List<Later> edits =
+                all.stream()
+                        .filter(later -> touches(later.file, place.key, Optional.of(place.setting)))
+                        .toList();
+        load(edits);
+        List<List<String>> since = new ArrayList<>();
+        since.add(after);
+        edits.forEach(later -> since.add(rulesIn(versions.after(later.file), place)));
+        since.add(present);
+        return RuleOrder.isConfirmed(
+                lines(planned.after()), rulesIn(versions.before(undone), place), since);
+    }
+
+    private List<String> rulesIn(Optional<byte[]> content, Place place) {
+        return lines(
+                ObjectFile.read(undone.path(), content)
+                        .flatMap(file -> file.find(place.key))
+                        .flatMap(object -> object.setting(place.setting)));
+    }
+
+    private static List<String> lines(Optional<String> value) {
+        return value.map(ValueForm.LINES::items).orElse(List.of());
+    }
+
+    private void load(List<Later> changes) throws IOException {
+        versions.load(changes.stream().map(Later::change).toList());
     }
 
     /** The later changes of a setting, without those that were reversed since. */
@@ -136,10 +182,7 @@ final class LaterChanges {
                                                         place.key,
                                                         Optional.of(place.setting)))
                         .toList();
-        versions.load(
-                candidates.stream()
-                        .map(later -> new Change(later.head, List.of(later.file)))
-                        .toList());
+        load(candidates);
         KeyedItems items = new KeyedItems(place.key.kind(), place.setting);
         List<Step> standing = new ArrayList<>();
         for (Later later : candidates) {
@@ -182,8 +225,8 @@ final class LaterChanges {
 
     /** A rollback chooses all settings of its snapshot, also those that stay the same. */
     private static boolean isRollback(Later later) {
-        return new Change(later.head, List.of(later.file))
-                .objects().stream().anyMatch(object -> object.has(Event.RolledBack.class));
+        return later.change().objects().stream()
+                .anyMatch(object -> object.has(Event.RolledBack.class));
     }
 
     private static boolean touches(ChangedFile file, ObjectKey key, Optional<String> setting) {

@@ -183,6 +183,31 @@ class UndoRefusalTest {
         assertContains("vm 103: it is connected to vnet lan", bench.refusal(created));
     }
 
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"12 2 - 3", "12 2 32 3", "213 23 2 24"})
+    void shouldNotTakeANewRuleForTheEditedNeighbourOfOneThatReturns(String versions)
+            throws IOException {
+        assertContains("undo that one first", bench.refusal(saveRules(versions).get(1)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"12 2 3, 13", "12 2 - 2 3, 13", "213 23 3 43, 413"})
+    void shouldReturnARuleWhosePlaceIsCertain(String versions, String result) throws IOException {
+        bench.undo(saveRules(versions).get(1));
+
+        assertEquals(result, bench.text("firewall/cluster.fw").replaceAll("\\D", ""));
+    }
+
+    /** Saves a firewall once for each word, with a rule for each digit. Returns the changes. */
+    private List<Long> saveRules(String versions) throws IOException {
+        List<Long> changes = new ArrayList<>();
+        for (String ports : versions.split(" ", -1)) {
+            String rules = ports.replace("-", "").replaceAll("\\d", "IN DROP -p tcp -dport $0\n");
+            changes.add(bench.save("firewall/cluster.fw", "[RULES]\n" + rules));
+        }
+        return changes;
+    }
+
     @Test
     void shouldNotRemoveARealmThatHasUsers() throws IOException {
         long created = bench.save("domains.cfg", "ldap: corp\n\npve: pve\n");
