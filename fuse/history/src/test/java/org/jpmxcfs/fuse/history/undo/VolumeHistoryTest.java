@@ -64,6 +64,21 @@ class VolumeHistoryTest {
     }
 
     @Test
+    void shouldNotDetachTheStaleCopyOfADiskThatHasMoved() throws IOException {
+        bench.save(DB, BARE);
+        long added = bench.save(DB, ATTACHED);
+        bench.save(DB, ATTACHED.replace("scsi1", "scsi2"));
+        String moved = "scsi2: fast:103/vm-103-disk-0.raw,size=1G\n";
+        bench.task(
+                "anna@pve",
+                "qmmove 103",
+                files -> files.replace(DB, Names.toBytes(UNUSED + moved)));
+        bench.save(DB, ATTACHED + moved);
+
+        assertContains("'qm set 103 --delete scsi1' detaches it", bench.refusal(added));
+    }
+
+    @Test
     void shouldRefuseBothHalvesOfAReassignmentWithoutAnAuthor() throws IOException {
         long lost = bench.save(Author.UNKNOWN, DB, BARE);
         long gained = bench.save(Author.UNKNOWN, WEB, BARE + "scsi0: drbd:pm-0a1b_104,size=1G\n");

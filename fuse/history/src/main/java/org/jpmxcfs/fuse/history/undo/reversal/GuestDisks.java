@@ -173,7 +173,9 @@ final class GuestDisks {
     }
 
     private boolean canLeave(String slot, Optional<String> source) {
-        if (source.filter(volumes.createdLater()::contains).isPresent()) {
+        // What a move has left behind is a stale copy, and no longer that disk.
+        if (source.filter(volumes.createdLater()::contains).isPresent()
+                || source.filter(volumes.copies()::containsKey).isPresent()) {
             obstacles.add(
                     new RefusedException(
                             "%s of %s has another volume of the name %s now"
