@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.Programs;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -63,6 +64,7 @@ record VolumeHistory(
                 target.destroyedVolumes(guest),
                 target.api().isPresent(),
                 mayAllocate(head),
+                hasReplacedData(),
                 created(later),
                 copies(later),
                 otherGuests(touched, draft),
@@ -73,6 +75,12 @@ record VolumeHistory(
     private static boolean mayAllocate(ChangeHead change) {
         return change.undo().isEmpty()
                 && !(change.by().isKnown() && Programs.isByHand(change.by()));
+    }
+
+    private boolean hasReplacedData() {
+        List<ChangedObject> objects = new Change(head, List.of(file)).objects();
+        return objects.stream()
+                .anyMatch(it -> it.has(Event.RolledBack.class) || it.has(Event.Restored.class));
     }
 
     private static boolean hasDisks(Change change) {

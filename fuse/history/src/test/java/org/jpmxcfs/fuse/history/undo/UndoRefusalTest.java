@@ -82,6 +82,16 @@ class UndoRefusalTest {
         assertContains("the data of its disks stay those of " + source, report.notes().toString());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"qmrollback 103", "qmrestore 103"})
+    void shouldKeepAPendingValueThatTheReplacedSettingsAlsoHave(String task) throws IOException {
+        bench.save(GUEST, "cores: 4\n\n[PENDING]\nsockets: 2\n");
+
+        bench.undo(task(task, "cores: 2\nsockets: 2\n"));
+
+        assertEquals("cores: 4\nsockets: 2\n", bench.text(GUEST));
+    }
+
     @Test
     void shouldWriteTheRecordOfSdnOnlyIfItIsNamed() throws IOException {
         String path = "sdn/.running-config";

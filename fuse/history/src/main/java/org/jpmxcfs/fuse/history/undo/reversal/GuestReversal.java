@@ -98,8 +98,11 @@ public final class GuestReversal {
                     .map(settings -> unlocked(settings).content())
                     .orElse(merged);
         }
-        // Applying a pending change alters only the active value.
-        GuestSettings earlier = isUndo ? before.get().withoutAppliedIn(after.get()) : before.get();
+        // Applying a pending change alters only the active value. A snapshot or a backup that
+        // has the pending value only looks like that.
+        boolean mayHaveApplied = isUndo && !volumes.hasReplacedData();
+        GuestSettings earlier =
+                mayHaveApplied ? before.get().withoutAppliedIn(after.get()) : before.get();
         ObjectFile result = edited(earlier, after.get(), present.get());
         ObjectFile old = before.get().file();
         if (!old.otherLines().equals(after.get().file().otherLines())) {

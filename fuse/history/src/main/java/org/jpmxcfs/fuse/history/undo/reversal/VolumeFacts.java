@@ -15,6 +15,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * @param canAskStorages whether {@code isMissing} has a source
  * @param mayHaveFreed whether the change may have freed or renamed the volumes that it dropped, as
  *     Proxmox does and an editor does not
+ * @param hasReplacedData whether the change is a rollback, or the restoration of a backup
  * @param createdLater volumes that later changes created; Proxmox reuses the names of freed ones
  * @param copies the volumes to which later changes moved the data of others, by those others
  * @param otherGuests another guest that has a volume now, by volume
@@ -24,6 +25,7 @@ public record VolumeFacts(
         Predicate<String> isMissing,
         boolean canAskStorages,
         boolean mayHaveFreed,
+        boolean hasReplacedData,
         Set<String> createdLater,
         Map<String, String> copies,
         Map<String, GuestPath> otherGuests,
@@ -31,7 +33,8 @@ public record VolumeFacts(
 
     /** Only what the storages say. */
     public static VolumeFacts of(Predicate<String> isMissing) {
-        return new VolumeFacts(isMissing, true, false, Set.of(), Map.of(), Map.of(), Map.of());
+        return new VolumeFacts(
+                isMissing, true, false, false, Set.of(), Map.of(), Map.of(), Map.of());
     }
 
     /** Another guest that has the volume of a disk which is not meant to be shared. */
