@@ -253,10 +253,12 @@ class MistakesIT {
     /** Whoever may not read the database is told so once. */
     @Test
     void shouldTellOthersThanRootOnce() {
-        // Shown where others come: a checkout may lie below /root.
+        // Shown where others come: a checkout may lie below /root, but also below /opt or /srv.
         String command =
-                "mount --bind \"$1\" /opt && mount --bind \"$2\" /srv && cd / && exec setpriv"
-                        + " --reuid=65534 --clear-groups /opt/bin/jpmxcfs log --data-dir=/srv";
+                "cd /dev && mount -t tmpfs none shm && mkdir shm/app shm/data"
+                        + " && mount --bind \"$1\" shm/app && mount --bind \"$2\" shm/data"
+                        + " && exec setpriv --reuid=65534 --clear-groups"
+                        + " /dev/shm/app/bin/jpmxcfs log --data-dir=/dev/shm/data";
         String application = Daemon.launcher().getParent().getParent() + "";
         CommandRun run =
                 CommandRun.of(
@@ -268,7 +270,7 @@ class MistakesIT {
                         "sh",
                         application,
                         daemon.data() + "");
-        assertOneLine(FAILED, run, "/srv/config.db: permission denied", "run it as root");
+        assertOneLine(FAILED, run, "/dev/shm/data/config.db: permission denied", "run it as root");
     }
 
     @Test
