@@ -137,10 +137,13 @@ final class LaterChanges {
 
     /** Whether the planned rules stand as they would without the undone change. */
     private boolean hasCertainOrder(Place place, SettingChange planned) throws IOException {
+        if (planned.added().isEmpty()) {
+            return true;
+        }
         List<String> after = rulesIn(versions.after(undone), place);
-        List<String> present = lines(planned.before());
-        if (planned.added().isEmpty() || Set.copyOf(present).containsAll(after)) {
-            return true; // no rule comes back, or none can have lost its neighbour
+        List<String> present = ValueForm.LINES.itemsOf(planned.before());
+        if (Set.copyOf(present).containsAll(after)) {
+            return true; // no rule can have lost its neighbour
         }
         List<Later> edits =
                 all.stream()
@@ -152,18 +155,16 @@ final class LaterChanges {
         edits.forEach(later -> since.add(rulesIn(versions.after(later.file), place)));
         since.add(present);
         return RuleOrder.isConfirmed(
-                lines(planned.after()), rulesIn(versions.before(undone), place), since);
+                ValueForm.LINES.itemsOf(planned.after()),
+                rulesIn(versions.before(undone), place),
+                since);
     }
 
     private List<String> rulesIn(Optional<byte[]> content, Place place) {
-        return lines(
+        return ValueForm.LINES.itemsOf(
                 ObjectFile.read(undone.path(), content)
                         .flatMap(file -> file.find(place.key))
                         .flatMap(object -> object.setting(place.setting)));
-    }
-
-    private static List<String> lines(Optional<String> value) {
-        return value.map(ValueForm.LINES::items).orElse(List.of());
     }
 
     private void load(List<Later> changes) throws IOException {

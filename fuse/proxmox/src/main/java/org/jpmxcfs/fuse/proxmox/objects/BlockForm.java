@@ -108,7 +108,7 @@ abstract class BlockForm implements FileForm {
         Map<String, String> kept = spellings(lines, key, setting);
         Map<String, String> spellings = spellings(model, key, setting);
         spellings.putAll(kept);
-        List<String> parts = value.map(ValueForm.LINES::items).orElse(List.of());
+        List<String> parts = ValueForm.LINES.itemsOf(value);
         if (ValueForm.of(key.kind(), setting) == ValueForm.LINE_SET) {
             parts = inPresentOrder(parts, kept.keySet());
         }

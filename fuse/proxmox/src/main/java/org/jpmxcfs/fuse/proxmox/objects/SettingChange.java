@@ -32,17 +32,13 @@ public record SettingChange(
 
     private List<String> onlyIn(Optional<String> value, Optional<String> other) {
         Map<String, Integer> unmatched = new HashMap<>(); // a line may be there several times
-        items(other).forEach(item -> unmatched.merge(item, 1, Integer::sum));
+        form.itemsOf(other).forEach(item -> unmatched.merge(item, 1, Integer::sum));
         List<String> only = new ArrayList<>();
-        for (String item : items(value)) {
+        for (String item : form.itemsOf(value)) {
             if (unmatched.merge(item, -1, Integer::sum) < 0) {
                 only.add(item);
             }
         }
         return only;
-    }
-
-    private List<String> items(Optional<String> value) {
-        return value.map(form::items).orElse(List.of());
     }
 }

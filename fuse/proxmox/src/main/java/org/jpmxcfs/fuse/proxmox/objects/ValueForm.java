@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
@@ -87,6 +88,11 @@ public enum ValueForm {
             case SET, TAGS -> SectionFile.items(value);
             case LINES, LINE_SET -> List.of(value.split("\n", -1));
         };
+    }
+
+    /** The items of a value; none if it is absent. */
+    public List<String> itemsOf(Optional<String> value) {
+        return value.map(this::items).orElse(List.of());
     }
 
     /** The value that consists of these items. */

@@ -37,11 +37,10 @@ final class SettingReversal {
     static Optional<List<String>> ofLines(
             SettingChange change, Optional<String> present, boolean isLaterOnTop) {
         return SequenceMerge.of(
-                lines(change.before()), lines(change.after()), lines(present), isLaterOnTop);
-    }
-
-    private static List<String> lines(Optional<String> value) {
-        return value.map(ValueForm.LINES::items).orElse(List.of());
+                ValueForm.LINES.itemsOf(change.before()),
+                ValueForm.LINES.itemsOf(change.after()),
+                ValueForm.LINES.itemsOf(present),
+                isLaterOnTop);
     }
 
     private static Optional<String> ofKeyedItems(
