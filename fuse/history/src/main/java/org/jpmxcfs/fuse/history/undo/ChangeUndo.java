@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.files.Printable;
@@ -22,6 +23,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
@@ -108,8 +110,9 @@ final class ChangeUndo {
                 fileUndo(file, draft, takenBack).plan(named);
             }
         }
-        requireSameGuests(NamedGuests.between(before, draft), draft);
-        new ReusedNames(context.view, change.head(), takenBack).check(before, draft);
+        Map<String, List<ObjectChange>> edits = draft.editsSince(before);
+        requireSameGuests(NamedGuests.between(before, draft, edits), draft);
+        new ReusedNames(context.view, change.head(), takenBack).check(before, draft, edits);
         entries.stream()
                 .filter(entry -> entry.is(Treatment.PARTLY_REVERSED))
                 .forEach(entry -> draft.note(entry.verdict.text()));

@@ -14,6 +14,8 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** The present tree as it would be after the changes that were taken back so far. */
@@ -61,11 +63,17 @@ final class Draft {
         return files.getOrDefault(path, present(path));
     }
 
-    /** The files that differ from the draft that this one was copied from. */
-    List<String> pathsChangedSince(Draft original) {
-        return files.keySet().stream()
-                .filter(path -> !files.get(path).equals(original.files.get(path)))
-                .toList();
+    /**
+     * The changed objects of each file that differs from the draft that this one was copied from.
+     */
+    SortedMap<String, List<ObjectChange>> editsSince(Draft original) throws IOException {
+        SortedMap<String, List<ObjectChange>> edits = new TreeMap<>();
+        for (String path : files.keySet()) {
+            if (!files.get(path).equals(original.files.get(path))) {
+                edits.put(path, ObjectFile.changes(path, original.content(path), content(path)));
+            }
+        }
+        return edits;
     }
 
     /** The configurations of all guests. */

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -10,7 +11,6 @@ import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -20,11 +20,12 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * @param gaining those of them for which something is added or edited, and not only removed
  */
 record NamedGuests(Set<Long> all, Set<Long> gaining) {
-    static NamedGuests between(Draft before, Draft after) throws IOException {
+    static NamedGuests between(Draft before, Draft after, Map<String, List<ObjectChange>> edits)
+            throws IOException {
         NamedGuests guests = new NamedGuests(new TreeSet<>(), new TreeSet<>());
-        for (String path : after.pathsChangedSince(before)) {
+        for (String path : edits.keySet()) {
             if (GuestPath.parse(path) == null) {
-                guests.addOwners(path, before.content(path), after.content(path));
+                guests.addOwners(edits.get(path));
                 guests.addMembers(path, before.content(path), after.content(path));
             }
         }
@@ -32,8 +33,8 @@ record NamedGuests(Set<Long> all, Set<Long> gaining) {
     }
 
     /** Of objects that belong to one guest. */
-    private void addOwners(String path, Optional<byte[]> before, Optional<byte[]> after) {
-        for (ObjectChange change : ObjectFile.changes(path, before, after)) {
+    private void addOwners(List<ObjectChange> changes) {
+        for (ObjectChange change : changes) {
             change.key()
                     .guest()
                     .ifPresent(id -> add(id, change.effect() != ObjectChange.Effect.REMOVED));

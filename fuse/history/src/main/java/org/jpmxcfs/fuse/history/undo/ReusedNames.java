@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.history.undo;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.Dependencies;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
@@ -48,11 +46,8 @@ final class ReusedNames {
     }
 
     /** Checks the edits from one draft to the next, and adds their findings to the latter. */
-    void check(Draft before, Draft draft) throws IOException {
-        Map<String, List<ObjectChange>> edits = new LinkedHashMap<>();
-        for (String path : draft.pathsChangedSince(before)) {
-            edits.put(path, ObjectFile.changes(path, before.content(path), draft.content(path)));
-        }
+    void check(Draft before, Draft draft, Map<String, List<ObjectChange>> edits)
+            throws IOException {
         edits.values().stream()
                 .flatMap(List::stream)
                 .filter(edit -> edit.effect() == ObjectChange.Effect.ADDED)

@@ -211,7 +211,9 @@ final class SelectionUndo {
         }
         for (NewGuest guest : stayingGuests.keySet()) {
             if (change.head().number() > guest.creation.number()
-                    && NamedGuests.between(before, next).all().contains(guest.life.path().id())) {
+                    && NamedGuests.between(before, next, next.editsSince(before))
+                            .all()
+                            .contains(guest.life.path().id())) {
                 requireRemovable(guest, change);
             }
         }
