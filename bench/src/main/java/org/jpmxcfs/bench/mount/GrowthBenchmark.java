@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example:", "  bench/run growth 1000 10000"})
 public final class GrowthBenchmark implements Callable<Integer> {
     private static final long SAMPLE_MILLIS = 20;
-    private static final Duration REST = Duration.ofMillis(300);
+    private static final Duration IDLE_MIN = Duration.ofMillis(300);
     private static final Duration BUSY_MAX = Duration.ofMinutes(5);
     private static final String GUEST = Integer.toString(SampleCluster.FIRST_GUEST + 1);
 
@@ -131,7 +131,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
             ProcessUsage.resetPeaks(process);
             Duration before = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
             long commandPeak = run(words);
-            awaitRest();
+            awaitIdle();
             Duration after = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
             long childrenPeak = process.descendants().mapToLong(ProcessUsage::peakMebibytes).sum();
             addCell(
@@ -145,16 +145,16 @@ public final class GrowthBenchmark implements Callable<Integer> {
         }
 
         /** Work that goes on after a command, such as a first check, counts for that command. */
-        private void awaitRest() throws IOException {
-            if (!Polling.await(BUSY_MAX, this::isResting)) {
+        private void awaitIdle() throws IOException {
+            if (!Polling.await(BUSY_MAX, this::isIdle)) {
                 throw new IOException("the daemon stays busy, so no command can be measured");
             }
         }
 
-        private boolean isResting() throws IOException {
-            Duration limit = ProcessUsage.time(daemon.process()).plus(REST.dividedBy(10));
+        private boolean isIdle() throws IOException {
+            Duration limit = ProcessUsage.time(daemon.process()).plus(IDLE_MIN.dividedBy(10));
             return !Polling.await(
-                    REST, () -> ProcessUsage.time(daemon.process()).compareTo(limit) >= 0);
+                    IDLE_MIN, () -> ProcessUsage.time(daemon.process()).compareTo(limit) >= 0);
         }
 
         /** Runs a command to its end, and returns its peak of resident memory in MiB. */

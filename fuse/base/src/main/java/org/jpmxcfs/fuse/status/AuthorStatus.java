@@ -15,7 +15,7 @@ public record AuthorStatus(List<Source> nodes, String trouble) {
     public enum State {
         @JsonProperty("reporting")
         REPORTING(""),
-        /** It has ended in good order. */
+        /** It has shut down cleanly. */
         @JsonProperty("stopped")
         STOPPED("the observer is stopped on %s, so most changes made there have no user"),
         /** It has not reported a change of its node: it was killed, hangs, or its disk is full. */

@@ -253,7 +253,7 @@ class MistakesIT {
     /** Whoever may not read the database is told so once. */
     @Test
     void shouldTellOthersThanRootOnce() {
-        // Shown where others come: a checkout may lie below /root, but also below /opt or /srv.
+        // Bind mounts give another user access, also to a checkout below /root, /opt or /srv.
         String command =
                 "cd /dev && mount -t tmpfs none shm && mkdir shm/app shm/data"
                         + " && mount --bind \"$1\" shm/app && mount --bind \"$2\" shm/data"

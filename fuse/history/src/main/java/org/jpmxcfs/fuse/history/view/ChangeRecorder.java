@@ -152,7 +152,7 @@ final class ChangeRecorder {
         change.timeMillis = entry.timeMillis();
         boolean setsTime = entry.mutation() instanceof Mutation.SetMtime;
         change.seconds = setsTime ? Math.max(change.seconds, step.seconds()) : step.seconds();
-        if (saysMore(entry.by(), change.by)) {
+        if (isMoreSpecific(entry.by(), change.by)) {
             change.attributeTo(entry.by(), request);
         }
         if (change.number != change.id) {
@@ -207,7 +207,7 @@ final class ChangeRecorder {
     }
 
     /** A change has the author of its last step, but keeps a task, and a user once it has one. */
-    private static boolean saysMore(Author next, Author present) {
+    private static boolean isMoreSpecific(Author next, Author present) {
         return next.isKnown()
                 && present.apiRequest().isEmpty()
                 && (present.apiUser().isEmpty() || !next.apiUser().isEmpty());

@@ -29,7 +29,7 @@ import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
- * Brings a view up to the end of the journal, and builds it anew if it does not match. One thread.
+ * Brings a view up to the end of the journal, and rebuilds it if it does not match. One thread.
  *
  * <p>Each transaction ends at an entry and notes it, so the work may stop at any moment. Entries
  * that change nothing in the view cause no write. The updater keeps no segment from being deleted.
@@ -80,12 +80,12 @@ final class ViewUpdater implements AutoCloseable {
     }
 
     /**
-     * Reads entries in one transaction, until their end or until it is enough. After a failure the
-     * next call begins from what is stored.
+     * Reads entries in one transaction, until the journal ends or {@code shouldStop} is true. After
+     * a failure the next call begins from what is stored.
      *
      * @param entries final entries only
      */
-    void advance(EntrySource entries, UUID journal, BooleanSupplier isEnough) throws IOException {
+    void advance(EntrySource entries, UUID journal, BooleanSupplier shouldStop) throws IOException {
         try {
             Source present = new Source(journal.toString(), RedactedEntries.of(data).count());
             boolean isOfJournal =
@@ -102,7 +102,7 @@ final class ViewUpdater implements AutoCloseable {
                 open(entries, journal);
             }
             if (position() < entries.lastIndex()) {
-                read(entries, isEnough);
+                read(entries, shouldStop);
             }
         } catch (IOException | RuntimeException e) {
             boolean isDamaged = database != null && database.isDamaged();
@@ -220,9 +220,9 @@ final class ViewUpdater implements AutoCloseable {
                         tree.version(), tree.root().mtime(), tree.nodeCount(), tree.totalBytes());
     }
 
-    private void read(EntrySource entries, BooleanSupplier isEnough) throws IOException {
+    private void read(EntrySource entries, BooleanSupplier shouldStop) throws IOException {
         long last = entries.lastIndex();
-        readUpTo(last, entries, isEnough);
+        readUpTo(last, entries, shouldStop);
         recordNodes();
         if (isWriting) {
             commit();
@@ -232,7 +232,7 @@ final class ViewUpdater implements AutoCloseable {
         }
     }
 
-    private void readUpTo(long last, EntrySource entries, BooleanSupplier isEnough)
+    private void readUpTo(long last, EntrySource entries, BooleanSupplier shouldStop)
             throws IOException {
         if (position() == last) {
             return;
@@ -245,7 +245,7 @@ final class ViewUpdater implements AutoCloseable {
                     throw new UserException("the journal ends before entry " + last);
                 }
                 apply(entry);
-            } while (position() < last && !isEnough.getAsBoolean());
+            } while (position() < last && !shouldStop.getAsBoolean());
             place = reader.position();
         }
         replayer.handOver();

@@ -55,7 +55,7 @@ public final class Dependencies {
         }
         for (SettingChange setting : edit.settings()) {
             Set<ObjectKey> named = namedIn(edit.key(), setting.name(), setting.added());
-            // A role that gets another value is granted anew: it may propagate now.
+            // A changed propagate flag counts as a new grant of the role.
             if (edit.key().kind() != ObjectKind.PERMISSION) {
                 named.removeAll(namedIn(edit.key(), setting.name(), setting.removed()));
             }
