@@ -13,7 +13,8 @@ public final class BackgroundPaths {
     private static final Pattern OF_SERVICES =
             path(
                     "priv/(lock|jpmxcfs(/.*)?|authkey\\.key)|authkey\\.pub(\\.old)?"
-                            + "|ha/crm_commands|sdn/(\\.lock|(pve-ipam-state|mac-cache)\\.json)");
+                            + "|ha/crm_commands|sdn/(\\.lock|(pve-ipam-state|mac-cache)\\.json)"
+                            + "|cluster-id|virtual-guest/used-guest-ids");
 
     /** The names of swap files, backups and locks of vim, nano, emacs and others. */
     private static final Pattern OF_EDITORS = path("\\..+\\.sw[a-px]|4913|.+~|\\.?#.+");
