@@ -21,7 +21,7 @@ import org.jpmxcfs.log.model.Names;
 public final class SectionFile {
     public static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
     private static final Pattern HEADER =
-            Pattern.compile("(?:([^\\s:#][^\\s:]*):\\s*)?([^\\s:#]\\S*)(?<!:)\\s*");
+            Pattern.compile("(?!\\S*:\\s*\\z)(?:([^\\s:#][^\\s:]*):\\s*)?([^\\s:#]\\S*)\\s*");
     private static final Pattern PROPERTY = Pattern.compile("\\s++([^\\s#]\\S*+)");
     private static final Pattern SEPARATORS = Pattern.compile("[,;\\s]+");
 

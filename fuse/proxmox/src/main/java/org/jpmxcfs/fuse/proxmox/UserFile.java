@@ -23,6 +23,9 @@ public final class UserFile {
     /** The user who exists without a line. */
     public static final String ROOT = "root@pam";
 
+    /** The field that holds all that follows the known ones, with the colons between. */
+    public static final String EXTRA_FIELDS = "extra-fields";
+
     private static final Pattern USER_ID = Pattern.compile("[^\\s:/]+@[A-Za-z][\\w.-]+");
     private static final Pattern EXPIRY = Pattern.compile("\\d*");
     private static final Pattern ACL_PATH = Pattern.compile("[\\w./-]+");
@@ -37,14 +40,20 @@ public final class UserFile {
         USER("id enable expire firstname lastname email comment keys"),
         TOKEN("id expire privsep comment"),
         GROUP("id users comment"),
-        POOL("id comment vms storage"),
+        POOL("id comment vms storage", "network"),
         ROLE("id privileges"),
         ACL("propagate path users roles");
 
         private final List<String> fieldNames;
 
-        EntryType(String fieldNames) {
-            this.fieldNames = List.of(fieldNames.split(" "));
+        private final int commonCount; // of the fields that every version of Proxmox has
+
+        EntryType(String common, String... newer) {
+            List<String> names = new ArrayList<>(List.of(common.split(" ")));
+            commonCount = names.size();
+            names.addAll(List.of(newer));
+            names.add(EXTRA_FIELDS);
+            fieldNames = List.copyOf(names);
         }
 
         /** The word that its lines begin with. */
@@ -62,7 +71,7 @@ public final class UserFile {
             return word()
                     + ":"
                     + String.join(":", values)
-                    + ":".repeat(fieldNames.size() - values.length + 1);
+                    + ":".repeat(commonCount - values.length + 1);
         }
     }
 
@@ -85,12 +94,19 @@ public final class UserFile {
         /** The line with another value in a field. */
         public String with(String field, String value) {
             int index = 1 + type.fieldNames.indexOf(field);
-            List<String> parts = new ArrayList<>(List.of(line.split(":", -1)));
+            int limit = field.equals(EXTRA_FIELDS) ? index : Integer.MAX_VALUE;
+            List<String> parts =
+                    new ArrayList<>(Stream.of(line.split(":", -1)).limit(limit).toList());
             while (parts.size() <= index + 1) {
                 parts.add("");
             }
             parts.set(index, value);
             return String.join(":", parts);
+        }
+
+        /** Whether it has a value that an older Proxmox would drop when it saves the file. */
+        public boolean hasNewerFields() {
+            return fields.stream().skip(type.commonCount).anyMatch(it -> !it.value().isEmpty());
         }
 
         /** Why Proxmox ignores it wherever it stands. */
@@ -123,8 +139,9 @@ public final class UserFile {
         List<Field> fields = new ArrayList<>();
         for (int i = 0; i < type.fieldNames.size() && end < line.length(); i++) {
             int start = end + 1;
-            end = endOfField(line, start);
-            fields.add(Field.stripped(type.fieldNames.get(i), line, start, end));
+            String name = type.fieldNames.get(i);
+            end = name.equals(EXTRA_FIELDS) ? endOfValues(line, start) : endOfField(line, start);
+            fields.add(Field.stripped(name, line, start, end));
         }
         return Optional.of(new Entry(type, line, fields));
     }
@@ -132,6 +149,15 @@ public final class UserFile {
     private static int endOfField(String line, int start) {
         int colon = line.indexOf(':', start);
         return colon < 0 ? line.length() : colon;
+    }
+
+    /** The end of the last field that is not empty. */
+    private static int endOfValues(String line, int start) {
+        int end = line.length();
+        while (end > start && ": \t\r".indexOf(line.charAt(end - 1)) >= 0) {
+            end--;
+        }
+        return end;
     }
 
     /** The entries of a file, in its order. */

@@ -429,7 +429,9 @@ final class GuestReferences {
             } else {
                 next.add(
                         next.size() - 1,
-                        UserFile.EntryType.POOL.line(pool.id(), pool.value("comment"), added));
+                        UserFile.entryIn(pool.with("storage", ""))
+                                .orElseThrow()
+                                .with("vms", added));
             }
         }
         return Names.toBytes(String.join("\n", next));

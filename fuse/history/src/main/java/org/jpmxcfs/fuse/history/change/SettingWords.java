@@ -57,9 +57,10 @@ public final class SettingWords {
         if (role.before().isPresent()) {
             return role.name() + " " + role.before().get() + " -> " + role.after().get();
         }
+        String terms = role.after().get();
         return role.name()
                 + " granted"
-                + (role.after().get().startsWith("no") ? " (no-propagate)" : "");
+                + (terms.equals(ConfigObject.PROPAGATED) ? "" : " (" + terms + ")");
     }
 
     private static String items(SettingChange setting) {

@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.References;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.log.model.TreePaths;
 
 /** Runs all checks on the configuration in a tree. */
@@ -53,13 +54,14 @@ public final class ConfigCheck {
     }
 
     /**
-     * Whether Proxmox reads a file as it is written. Its API cannot address what it ignores, and
-     * its next save drops that.
+     * Whether every version of Proxmox reads a file as it is written. Its API cannot address what
+     * it ignores, and its next save drops that.
      */
     public static boolean isReadWhole(String path, byte[] content) {
         ConfigFiles files = new ConfigFiles();
         files.update(path, Optional.of(content));
         return files.dropped().isEmpty()
+                && files.users().stream().noneMatch(UserFile.Entry::hasNewerFields)
                 && SettingsCheck.of(files).isEmpty()
                 && new ReferenceCheck(files)
                         .missing().stream()

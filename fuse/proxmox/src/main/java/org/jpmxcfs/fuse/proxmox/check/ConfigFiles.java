@@ -215,9 +215,13 @@ final class ConfigFiles {
         return parsed(path).sections();
     }
 
+    List<UserFile.Entry> users() {
+        return parsed(UserFile.PATH).users();
+    }
+
     /** The entries of one type in user.cfg. */
     List<UserFile.Entry> users(UserFile.EntryType type) {
-        return parsed(UserFile.PATH).users().stream().filter(it -> it.type() == type).toList();
+        return users().stream().filter(it -> it.type() == type).toList();
     }
 
     static Predicate<String> oneOf(String... paths) {

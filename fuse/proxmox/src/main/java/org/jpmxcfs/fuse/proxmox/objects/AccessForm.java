@@ -57,12 +57,18 @@ final class AccessForm implements FileForm {
         return found;
     }
 
-    /** A line {@code acl}, which grants each of its roles to each of its users. */
-    private record Grants(
-            boolean isPropagated, String path, List<String> users, List<String> roles) {
+    /**
+     * A line {@code acl}, which grants each of its roles to each of its users.
+     *
+     * @param terms whether it propagates, and after a colon its extra fields if it has any
+     */
+    private record Grants(String terms, String path, List<String> users, List<String> roles) {
         static Grants of(Entry acl) {
+            boolean isPropagated = !Set.of("", "0").contains(acl.value("propagate"));
+            String extra = Names.toText(acl.value(UserFile.EXTRA_FIELDS));
             return new Grants(
-                    !Set.of("", "0").contains(acl.value("propagate")),
+                    (isPropagated ? ConfigObject.PROPAGATED : NOT_PROPAGATED)
+                            + (extra.isEmpty() ? "" : ":" + extra),
                     normalized(acl.value("path")),
                     acl.items("users").stream().map(Names::toText).toList(),
                     acl.items("roles").stream().map(Names::toText).toList());
@@ -83,8 +89,7 @@ final class AccessForm implements FileForm {
             for (String user : users) {
                 ObjectKey key = new ObjectKey(ObjectKind.PERMISSION, path + " " + user);
                 for (String role : roles) {
-                    found.define(key)
-                            .put(role, isPropagated ? ConfigObject.PROPAGATED : NOT_PROPAGATED);
+                    found.define(key).put(role, terms);
                 }
             }
         }
@@ -92,8 +97,8 @@ final class AccessForm implements FileForm {
         /** Lines that grant the same, but for one role of one user. */
         List<String> without(String user, String role) {
             return Stream.of(
-                            new Grants(isPropagated, path, except(users, user), roles),
-                            new Grants(isPropagated, path, List.of(user), except(roles, role)))
+                            new Grants(terms, path, except(users, user), roles),
+                            new Grants(terms, path, List.of(user), except(roles, role)))
                     .filter(rest -> rest.count() > 0)
                     .map(Grants::line)
                     .toList();
@@ -104,10 +109,12 @@ final class AccessForm implements FileForm {
         }
 
         String line() {
-            String flag = isPropagated ? "1" : "0";
-            return Names.ofText(
+            String[] parts = terms.split(":", 2);
+            String flag = parts[0].equals(NOT_PROPAGATED) ? "0" : "1";
+            String line =
                     EntryType.ACL.line(
-                            flag, path, String.join(",", users), String.join(",", roles)));
+                            flag, path, String.join(",", users), String.join(",", roles));
+            return Names.ofText(parts.length == 1 ? line : line + parts[1] + ":");
         }
     }
 
@@ -174,11 +181,10 @@ final class AccessForm implements FileForm {
             }
         }
         if (value.isPresent()) {
-            boolean isPropagated = !value.get().equals(NOT_PROPAGATED);
             insert(
                     lines,
                     EntryType.ACL,
-                    new Grants(isPropagated, path, List.of(user), List.of(role)).line());
+                    new Grants(value.get(), path, List.of(user), List.of(role)).line());
         }
     }
 

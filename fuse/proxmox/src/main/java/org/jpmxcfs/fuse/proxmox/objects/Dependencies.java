@@ -37,6 +37,8 @@ public final class Dependencies {
                     ObjectKind.USB_MAPPING, Pattern.compile("/mapping/usb/([^/]+)"),
                     ObjectKind.DIRECTORY_MAPPING, Pattern.compile("/mapping/dir/([^/]+)"));
 
+    private static final Pattern POOL_NETWORK = Pattern.compile("vnet/[^/]+/([^/]+)");
+
     private static final Set<ObjectKey> BUILT_IN =
             Set.of(
                     new ObjectKey(ObjectKind.USER, UserFile.ROOT),
@@ -97,10 +99,7 @@ public final class Dependencies {
             case PERMISSION -> ofPermission(key.name(), item.name());
             case GROUP ->
                     item.name().equals("users") ? Stream.of(holder(item.value())) : Stream.empty();
-            case POOL ->
-                    item.name().equals("storage")
-                            ? Stream.of(new ObjectKey(ObjectKind.STORAGE, item.value()))
-                            : Stream.empty();
+            case POOL -> ofPool(item);
             case VM, CONTAINER -> key.isSnapshot() ? Stream.empty() : ofGuest(item);
             default ->
                     key.kind().sectionFile().stream()
@@ -122,6 +121,16 @@ public final class Dependencies {
                     }
                 });
         return named.build();
+    }
+
+    private static Stream<ObjectKey> ofPool(Field member) {
+        Matcher network = POOL_NETWORK.matcher(member.value());
+        if (member.name().equals("network") && network.lookingAt()) {
+            return Stream.of(new ObjectKey(ObjectKind.VNET, network.group(1)));
+        }
+        return member.name().equals("storage")
+                ? Stream.of(new ObjectKey(ObjectKind.STORAGE, member.value()))
+                : Stream.empty();
     }
 
     private static Stream<ObjectKey> ofGuest(Field setting) {

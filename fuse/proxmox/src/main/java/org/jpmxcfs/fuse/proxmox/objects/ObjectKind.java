@@ -21,6 +21,7 @@ public enum ObjectKind {
     /** Named {@code PATH USER}; has a setting for each role that the user has on the path. */
     PERMISSION("permission"),
     STORAGE("storage", "storage.cfg"),
+    MULTIPATH("multipath", "multipath.cfg"),
     JOB("job", "jobs.cfg"),
     REPLICATION("replication", "replication.cfg"),
     HA_RESOURCE("ha", "ha/resources.cfg"),

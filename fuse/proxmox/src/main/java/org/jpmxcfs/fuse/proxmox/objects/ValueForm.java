@@ -63,7 +63,8 @@ public enum ValueForm {
         if (kind.isGuest()) {
             return setting.startsWith(OptionsFile.RAW_PREFIX) ? LINES : TEXT;
         }
-        if (SETS.contains(setting) || (kind == ObjectKind.POOL && setting.equals("storage"))) {
+        if (SETS.contains(setting)
+                || (kind == ObjectKind.POOL && setting.matches("storage|network"))) {
             return SET;
         }
         if (kind == ObjectKind.NOTIFICATION && RECIPIENTS.contains(setting)) {

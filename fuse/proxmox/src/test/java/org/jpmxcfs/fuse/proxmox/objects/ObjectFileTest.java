@@ -69,6 +69,48 @@ class ObjectFileTest {
     }
 
     @Test
+    void shouldReadTheNetworksOfAPoolAsASet() {
+        ObjectKey lab = new ObjectKey(ObjectKind.POOL, "lab");
+        ObjectFile old = read("user.cfg", "pool:lab::100:local:\n");
+        ObjectFile granting = read("user.cfg", "pool:lab::100:local:vnet/z/b/*,vnet/z/a:\n");
+
+        assertEquals(List.of(), old.changesTo(read("user.cfg", "pool:lab::100:local::\n")));
+        ObjectChange change = old.changesTo(granting).get(0);
+        assertEquals(
+                List.of("vnet/z/a", "vnet/z/b/*"), change.setting("network").orElseThrow().added());
+        assertEquals(
+                Set.of(new ObjectKey(ObjectKind.VNET, "a"), new ObjectKey(ObjectKind.VNET, "b")),
+                Dependencies.addedBy(change));
+        assertEquals(
+                "pool:lab::100:local:vnet/z/a,vnet/z/b/*:\n",
+                text(granting.without(lab).with(granting.find(lab).orElseThrow())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "group:ops:::a::b:, extra-fields, a::b",
+        "pool:lab::::::x:, extra-fields, :x",
+        "acl:0:/vms:@ops:NoAccess:until=5:, NoAccess, no-propagate:until=5"
+    })
+    void shouldShowAndBringBackTheExtraFieldsOfALine(String line, String setting, String value) {
+        ObjectFile file = read("user.cfg", line + "\n");
+        ConfigObject object = file.objects().values().iterator().next();
+
+        assertEquals(Map.of(setting, value), object.settings());
+        assertEquals(line + "\n", text(file.without(object.key()).with(object)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3600a0b1", "nvme.8086-a:b:1", "eui:"})
+    void shouldReadMultipathDevicesWhoseIdsMayHaveColons(String id) {
+        ObjectFile file = read("multipath.cfg", "wwid: " + id + "\n\tnodes b,a\n");
+
+        assertEquals(
+                Map.of("type", "wwid", "nodes", "a,b"),
+                settings(file, new ObjectKey(ObjectKind.MULTIPATH, id)));
+    }
+
+    @Test
     void shouldSeeNoChangeInAListThatWasShuffled() {
         String shuffled = TEXTS.get("storage.cfg").replace("node2,node1", "node1, node2");
 
