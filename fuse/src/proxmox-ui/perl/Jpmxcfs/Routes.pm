@@ -7,7 +7,7 @@ use strict;
 use warnings;
 
 use JSON::PP ();
-use List::Util qw(first max);
+use List::Util qw(any first max);
 
 use PVE::Cluster;
 use PVE::RESTHandler;
@@ -16,11 +16,6 @@ use PVE::RPCEnvironment;
 use Jpmxcfs::Daemon;
 
 use base 'PVE::RESTHandler';
-
-my @PRIVILEGES = qw(
-    Sys.Audit Sys.Syslog User.Modify Group.Allocate Realm.Allocate Permissions.Modify Pool.Audit Pool.Allocate
-    Datastore.Audit Datastore.AllocateSpace Datastore.Allocate SDN.Audit SDN.Allocate
-);
 
 # A daemon renews its key each minute.
 my $STALE_SECONDS = 180;
@@ -75,7 +70,8 @@ sub readable_users {
     return $name, keys %{ $environment->group_member_join([keys %$groups]) };
 }
 
-# The user of this request, with the privileges on the datacenter, its nodes, and further paths.
+# The user of this request, with all privileges on the datacenter, its nodes, and further paths: only the daemon knows
+# which of them it needs. Guests may be thousands, so each has only the privilege to read it.
 sub user_with {
     my (@paths) = @_;
     my $environment = PVE::RPCEnvironment::get();
@@ -83,8 +79,7 @@ sub user_with {
     my %privileges;
     for my $path ('/', (map { "/nodes/$_" } @{ PVE::Cluster::get_nodelist() }), @paths) {
         my $granted = $environment->permissions($name, $path);
-        my @asked = $path =~ m{\A/vms/} ? 'VM.Audit' : @PRIVILEGES;
-        $privileges{$path} = [grep { defined $granted->{$_} } @asked];
+        $privileges{$path} = [grep { $path !~ m{\A/vms/} || $_ eq 'VM.Audit' } keys %$granted];
     }
     return { name => $name, privileges => \%privileges };
 }
@@ -108,11 +103,19 @@ sub all_guests {
     return map { "/vms/$_" } 0, keys %{ $guests->{ids} // {} };
 }
 
-# The other paths on which privileges may differ: those that permissions or pools name, all of which root has. Below
-# each, the name "*", which no object has, shows what is inherited.
+# The other paths on which privileges differ from those that are inherited. Permissions or pools name them, and root
+# has them all. Below each, the name "*", which no object has, shows what is inherited.
 sub other_objects {
-    my $named = PVE::RPCEnvironment::get()->get_effective_permissions('root@pam');
-    return '/*', map { ($_, "$_/*") } grep { m{\A/(?!vms/).} } keys %$named;
+    my $environment = PVE::RPCEnvironment::get();
+    my $name = $environment->get_user();
+    my $granted = sub { join ' ', sort keys %{ $environment->permissions($name, $_[0]) } };
+    my %below = ('' => $granted->('/*'));
+    for my $path (sort grep { m{\A/(?!vms/).} } keys %{ $environment->get_effective_permissions('root@pam') }) {
+        my $parent = $path;
+        $parent =~ s{/[^/]*\z}{} until exists $below{$parent};
+        $below{$path} = $granted->("$path/*") if any { $granted->($_) ne $below{$parent} } $path, "$path/*";
+    }
+    return map { ($_ || (), "$_/*") } keys %below;
 }
 
 sub changes {

@@ -8,6 +8,7 @@ use warnings;
 
 our %ROUTES;
 our %ANNOUNCED;
+our @ROLE;
 our $PAGE = '<script src="/pve2/js/pvemanagerlib.js?ver=9"></script>';
 
 $INC{"$_.pm"} = __FILE__
@@ -35,13 +36,20 @@ sub PVE::RESTHandler::register_method {
     return $ROUTES{ $route->{name} // $class } = $route;
 }
 
-# Carol may audit the guest 100, without passing that on to what is below it.
+# Carol may audit the guest 100 and the storage nas, without passing that on to what is below them. With a role, she
+# has its privileges everywhere.
+my @NAMED = qw(/ /storage/nas /storage/other /vms/101);
+my %GRANTED = ('/vms/100' => 'VM.Audit', '/storage/nas' => 'Datastore.Audit');
 sub PVE::RPCEnvironment::get { return bless {}, 'PVE::RPCEnvironment' }
 sub PVE::RPCEnvironment::get_user { return 'carol@pve' }
-sub PVE::RPCEnvironment::permissions { return $_[2] eq '/vms/100' ? { 'VM.Audit' => 0 } : {} }
-sub PVE::RPCEnvironment::get_effective_permissions { return { map { ($_ => {}) } qw(/ /storage/nas /vms/101) } }
+sub PVE::RPCEnvironment::get_effective_permissions { return { map { ($_ => {}) } @NAMED } }
 sub PVE::RPCEnvironment::filter_groups { return {} }
 sub PVE::RPCEnvironment::group_member_join { return {} }
+
+sub PVE::RPCEnvironment::permissions {
+    my (undef, undef, $path) = @_;
+    return { (map { ($_ => 1) } @ROLE), $GRANTED{$path} ? ($GRANTED{$path} => 0) : () };
+}
 
 sub PVE::Service::pveproxy::get_index { return bless { content => $PAGE }, 'Response' }
 sub LWP::UserAgent::new { return bless {}, 'LWP::UserAgent' }

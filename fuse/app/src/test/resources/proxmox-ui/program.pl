@@ -33,5 +33,6 @@ if ($action eq 'routes') {
     print eval { $StandIns::ROUTES{changes}{proxyto_callback}->(undef, undef, \%parameters) } // $@;
 } else {
     %StandIns::ANNOUNCED = map { ($_ => 1) } grep { /^node\d$/ } keys %parameters;
+    @StandIns::ROLE = split /,/, $parameters{role} // '';
     print eval { $json->encode($StandIns::ROUTES{ $words[0] }{code}->(\%parameters)) } // $@;
 }

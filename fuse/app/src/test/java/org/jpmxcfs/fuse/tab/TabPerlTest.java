@@ -150,7 +150,7 @@ class TabPerlTest {
     }
 
     @Test
-    void shouldPassEveryPathThatMayBeAnExceptionWithARequestForFindings() {
+    void shouldPassEveryPathThatIsAnExceptionWithARequestForFindings() {
         AtomicReference<TabUser> user = new AtomicReference<>();
         Handlers handlers = new Handlers();
         handlers.answer(
@@ -171,6 +171,30 @@ class TabPerlTest {
                         .filter(path -> !path.matches("/|/(nodes|vms)/.*"))
                         .sorted()
                         .toList());
+    }
+
+    @Test
+    void shouldGiveAnAdministratorTheFindingsAndTheRowsOfMappings() throws IOException {
+        String auditor =
+                "role=Datastore.Audit,Pool.Audit,SDN.Audit,Sys.Audit,VM.Audit,VM.Config.Options";
+        try (TabStory history = TabStory.in(directory)) {
+            history.save("carol@pve", "mapping/usb.cfg", "dongle\n\tmap id=abcd:0001,node=node1\n");
+            Handlers handlers = handlersOf(history.tab());
+            handlers.answer(
+                    TabRequests.ListFindings.class,
+                    asked -> HistoryTab.findings(asked.user(), () -> new Findings(List.of())));
+            try (ControlServer server = new ControlServer(socket(), handlers)) {
+                server.start(false);
+
+                String findings = patiently("findings", auditor + ",Mapping.Audit");
+                String changes = patiently("changes", auditor + ",Mapping.Audit");
+
+                assertTrue(findings.contains("\"findings\":[]"), findings);
+                assertTrue(changes.contains("mapping"), changes);
+                assertTrue(patiently("findings", auditor).startsWith("409 "));
+                assertFalse(patiently("changes", auditor).contains("mapping"));
+            }
+        }
     }
 
     @Test
