@@ -157,10 +157,13 @@ class HistoryIT {
 
         // when
         TypedCommand declined = TypedCommand.of(BASH, restore, "");
+        TypedCommand wrapped =
+                TypedCommand.of(BASH, "timeout --foreground 300 " + restore + " | cat", "n");
 
         // then
         assertTrue(declined.shown().contains("cores 2 -> 1"), declined::shown);
         assertEquals(1, declined.status(), declined::shown);
+        assertTrue(wrapped.hasAsked(), wrapped::shown);
         assertEquals("cores: 2\n", Files.readString(guest));
 
         // when

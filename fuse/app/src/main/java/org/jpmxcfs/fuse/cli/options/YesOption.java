@@ -1,23 +1,19 @@
 package org.jpmxcfs.fuse.cli.options;
 
-import java.io.Console;
+import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileReader;
+import java.io.FileWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.io.Writer;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Option;
 
 /** A question before a command changes something, and the option that answers it. */
 public final class YesOption {
-    /** In /proc/PID/stat, the process group follows the name, the state and the parent. */
-    private static final Pattern GROUP = Pattern.compile("(?s).*\\) \\S \\d+ (\\d+) .*");
-
-    /** The kernel marks the program of a shell that is older than an upgrade of its package. */
-    private static final Pattern SHELL = Pattern.compile(".*sh( \\(deleted\\))?");
+    private static final String NO_TERMINAL =
+            "there is no terminal to ask on; if you are sure, give --yes";
 
     @Option(names = "--yes", description = "Do not ask.")
     private boolean isGiven;
@@ -31,52 +27,42 @@ public final class YesOption {
         if (isGiven) {
             return;
         }
-        Console terminal = System.console();
-        if (terminal == null) {
-            throw new UserException("there is no terminal to ask on; if you are sure, give --yes");
+        if (!Terminal.isAt(Terminal.INPUT) || !Terminal.isAt(Terminal.OUTPUT)) {
+            throw new UserException(NO_TERMINAL);
         }
-        String answer = terminal.readLine("%s [y/N] ", question);
-        if (answer == null) { // Ctrl-D, which ends no line
-            terminal.printf("%n");
-        }
-        if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-            throw new UserException("nothing was changed");
-        }
+        prompt(question);
     }
 
     /**
-     * Asks only if a person has typed the command. This is for commands that scripts have always
-     * called without {@code --yes}, also scripts that run on a terminal.
+     * Asks on a terminal, unless a script runs the command. This is for commands that scripts have
+     * always called without {@code --yes}, also scripts that run on a terminal.
      */
     public void askIfTyped(String question) throws UserException {
         if (asksAsTyped()) {
-            ask(question);
+            prompt(question);
         }
     }
 
     /** Whether {@link #askIfTyped} will ask. */
     public boolean asksAsTyped() {
-        return !isGiven
-                && Terminal.isAt(Terminal.INPUT)
-                && Terminal.isAt(Terminal.OUTPUT)
-                && isJobOfShell();
+        return !isGiven && Terminal.isAt(Terminal.INPUT) && !CallingProgram.isScript();
     }
 
-    /** An interactive shell gives each command a process group; a script's shell does not. */
-    private static boolean isJobOfShell() {
-        ProcessHandle self = ProcessHandle.current();
+    /** Writes to the terminal of standard input, since the output may go into a pipe. */
+    private static void prompt(String question) throws UserException {
+        String answer;
         try {
-            String status =
-                    Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
-            Matcher group = GROUP.matcher(status);
-            return group.matches()
-                    && Long.parseLong(group.group(1)) == self.pid()
-                    && self.parent()
-                            .flatMap(parent -> parent.info().command())
-                            .filter(SHELL.asMatchPredicate())
-                            .isPresent();
-        } catch (IOException withoutProc) {
-            return false;
+            Writer screen = new FileWriter(FileDescriptor.in);
+            screen.append(question).append(" [y/N] ").flush();
+            answer = new BufferedReader(new FileReader(FileDescriptor.in)).readLine();
+            if (answer == null) { // Ctrl-D, which ends no line
+                screen.append('\n').flush();
+            }
+        } catch (IOException e) {
+            throw new UserException(NO_TERMINAL, e);
+        }
+        if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+            throw new UserException("nothing was changed");
         }
     }
 }
