@@ -50,6 +50,22 @@ public final class LiveDatabase {
     }
 
     /**
+     * Copies only the tree of a database. If jpmxcfs has served it before pmxcfs, it also has our
+     * tables, which describe an earlier tree and another journal.
+     */
+    public static void copyTree(Path database, Path target) throws IOException {
+        Path whole = DatabaseFiles.beside(target, ".whole");
+        try {
+            DatabaseFiles.delete(whole);
+            copy(database, whole);
+            SqliteConnections.change(whole, Schema::dropOwnTables);
+            DatabaseFiles.replace(whole, target);
+        } finally {
+            DatabaseFiles.delete(whole);
+        }
+    }
+
+    /**
      * Returns whether the copy is consistent. It is unless the log began anew meanwhile: each page
      * that was written to the database is still in the log, which is copied last.
      */

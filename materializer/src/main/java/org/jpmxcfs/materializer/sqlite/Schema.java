@@ -99,6 +99,14 @@ final class Schema {
         sealRows(connection);
     }
 
+    static void dropOwnTables(Connection connection) throws SQLException {
+        String own =
+                "SELECT name FROM sqlite_master WHERE type = 'table' AND name GLOB 'jpmxcfs_*'";
+        for (String table : strings(connection, own)) {
+            SqliteConnections.execute(connection, "DROP TABLE \"" + table + '"');
+        }
+    }
+
     /**
      * Adds columns that older versions of this program did not write. They can still read the
      * database.

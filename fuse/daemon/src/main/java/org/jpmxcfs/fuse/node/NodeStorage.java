@@ -170,7 +170,7 @@ final class NodeStorage extends NodePart {
             MovedHistory.beside(new DataDirectory(database.getParent()), config.data());
         }
         if (Files.notExists(config.data().database())) {
-            LiveDatabase.copy(database, config.data().database());
+            LiveDatabase.copyTree(database, config.data().database());
         }
     }
 
