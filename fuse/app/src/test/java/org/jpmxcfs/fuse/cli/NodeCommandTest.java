@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archives of nodes on machines that are directories here. */
@@ -143,6 +144,30 @@ class NodeCommandTest {
         // then
         assertEquals(0, settings.status(), settings::toString);
         assertEquals("tmpdir: /x\n", Files.readString(fresh.resolve("etc/vzdump.conf")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "network, usr/local/lib/systemd/network/50-pmx-nic0.link",
+        "mounts, etc/systemd/system/mnt-pve-big\\x2ddisk.mount",
+        "machine, etc/modules etc/modules-load.d/vfio.conf etc/default/grub etc/sysctl.d/9.conf etc/multipath.conf etc/multipath/wwids etc/iscsi/iscsid.conf etc/nvme/hostnqn"
+    })
+    void shouldBringBackWhatTheMachineNeedsToBootAsBefore(String part, String paths)
+            throws Exception {
+        // given
+        change(old, GUEST, "memory: 1024");
+        for (String path : paths.split(" ")) {
+            write(old, path, path);
+        }
+        requireSuccess(backUpWith(archive.toString(), "--unencrypted", "--with-machine"));
+
+        // when
+        requireSuccess(restore("--yes", "--only=" + part));
+
+        // then
+        for (String path : paths.split(" ")) {
+            assertEquals(path, Files.readString(fresh.resolve(path)));
+        }
     }
 
     /** Whoever can write to the place of the archives can make one. */

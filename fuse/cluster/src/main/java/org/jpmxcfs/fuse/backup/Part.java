@@ -15,8 +15,16 @@ public enum Part {
     SETTINGS(false, "etc/default/jpmxcfs"),
     /** Further files that the administrator named. */
     INCLUDED(false),
-    NETWORK(true, "etc/network/interfaces", "etc/network/interfaces.d", "etc/resolv.conf"),
-    MOUNTS(true, "etc/fstab"),
+    /** With the links that give the network cards the names in {@code interfaces}. */
+    NETWORK(
+            true,
+            "etc/network/interfaces",
+            "etc/network/interfaces.d",
+            "etc/resolv.conf",
+            "etc/systemd/network/*.link",
+            "usr/local/lib/systemd/network/*.link"),
+    /** Proxmox mounts the disk of a directory storage by a unit. */
+    MOUNTS(true, "etc/fstab", "etc/systemd/system/*.mount"),
     /** Users and settings of the machine, which is much like the former one if these fit. */
     MACHINE(
             true,
@@ -31,8 +39,14 @@ public enum Part {
             "var/spool/cron/crontabs",
             "etc/vzdump.conf",
             "etc/iscsi/initiatorname.iscsi",
-            "etc/systemd/network/*.link",
+            "etc/iscsi/iscsid.conf",
+            "etc/multipath*",
+            "etc/nvme",
+            "etc/modules",
+            "etc/modules-load.d",
             "etc/modprobe.d",
+            "etc/sysctl.{conf,d}",
+            "etc/default/grub{,.d}",
             "etc/kernel/cmdline");
 
     private final boolean isOnRequest;

@@ -30,4 +30,20 @@ class NetworkPortsTest {
         assertEquals(List.of("nic0"), NetworkPorts.missing(root));
         assertEquals(List.of(), NetworkPorts.missing(root.resolve("etc")));
     }
+
+    @Test
+    void shouldCountAPortThatALinkFileNamesAtTheNextBoot(@TempDir Path root) throws Exception {
+        // given
+        Path links = Files.createDirectories(root.resolve("usr/local/lib/systemd/network"));
+        String link = "[Match]\nMACAddress=02:00:00:00:00:0%s\nType=ether\n\n[Link]\nName=%s\n";
+        Files.writeString(links.resolve("50-pmx-nic0.link"), link.formatted("A", "nic0"));
+        Files.writeString(links.resolve("50-pmx-nic1.link"), link.formatted("B", "nic1"));
+        Path card = Files.createDirectories(root.resolve("sys/class/net/enp3s0"));
+        Files.writeString(card.resolve("address"), "02:00:00:00:00:0a\n");
+        Path network = Files.createDirectories(root.resolve("etc/network"));
+        Files.writeString(network.resolve("interfaces"), "\tbond-slaves nic0 nic1\n");
+
+        // then
+        assertEquals(List.of("nic1"), NetworkPorts.missing(root));
+    }
 }

@@ -115,9 +115,8 @@ final class NodeBackupCommand extends PrintingCommand {
     @Option(
             names = "--with-machine",
             description =
-                    "Also save users, cron jobs, vzdump.conf, the iSCSI name, names of network cards"
-                            + " and modules of the machine. 'node restore --with=machine' brings them"
-                            + " back.")
+                    "Also save users, cron jobs, vzdump.conf, and the settings of the kernel, iSCSI,"
+                            + " NVMe and multipath. 'node restore --with=machine' brings them back.")
     private boolean withMachine;
 
     @Option(
