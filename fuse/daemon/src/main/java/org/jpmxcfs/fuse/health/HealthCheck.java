@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.proxmox.ObservedFiles;
 import org.jpmxcfs.fuse.proxmox.RunningGuests;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.fuse.status.NodeStatus;
 
 /** Collects what the verdict on a node rests on: its status, its files and its machine. */
@@ -36,6 +37,7 @@ public final class HealthCheck {
             addUnknownGuests(report, tree);
         }
         if (isOfSystem) {
+            ProxmoxRelease.hint().ifPresent(hint -> report.add(Level.OK, hint));
             addObservedFiles(report);
         }
         if (findings > 0) { // most are old, so they raise no alarm

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -12,6 +13,7 @@ import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Author;
@@ -35,6 +37,16 @@ public record UndoPlan(
 
     /** A change that stays, with the reason and the remedy. */
     public record Skipped(ChangeHead change, String reason) {}
+
+    /** A plan that writes gets a further note if the installed Proxmox is newer than we know. */
+    public UndoPlan {
+        if (!files.actions().isEmpty()) {
+            notes =
+                    Stream.concat(notes.stream(), ProxmoxRelease.hint().stream())
+                            .distinct()
+                            .toList();
+        }
+    }
 
     public boolean isEmpty() {
         return files.actions().isEmpty();
