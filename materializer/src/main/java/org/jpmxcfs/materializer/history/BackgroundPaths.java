@@ -3,8 +3,8 @@ package org.jpmxcfs.materializer.history;
 import java.util.regex.Pattern;
 
 /**
- * Paths of the tree that hold no configuration: what services write for themselves, and what
- * editors leave beside a file. The only list of them.
+ * Paths of the tree that hold no configuration: the known state of Proxmox, and what editors leave
+ * beside a file. The only list of them.
  */
 public final class BackgroundPaths {
     private static final Pattern EPHEMERAL =
@@ -15,6 +15,15 @@ public final class BackgroundPaths {
                     "priv/(lock|jpmxcfs(/.*)?|authkey\\.key)|authkey\\.pub(\\.old)?"
                             + "|ha/crm_commands|sdn/(\\.lock|(pve-ipam-state|mac-cache)\\.json)"
                             + "|cluster-id|virtual-guest/used-guest-ids");
+
+    private static final Pattern GENERATED =
+            path(
+                    "pve-root-ca\\.pem|pve-www\\.key"
+                            + "|priv/(pve-root-ca\\.(key|srl)|authorized_keys|known_hosts)"
+                            + "|nodes/[^/]+/(pve-ssl\\.(key|pem)|ssh_known_hosts)");
+
+    /** Records of what was applied or handed out, which the history shows. */
+    private static final Pattern RECORDS = path("sdn/\\.running-config|priv/(ipam|macs)\\.db");
 
     /** The names of swap files, backups and locks of vim, nano, emacs and others. */
     private static final Pattern OF_EDITORS = path("\\..+\\.sw[a-px]|4913|.+~|\\.?#.+");
@@ -34,7 +43,17 @@ public final class BackgroundPaths {
         return isEphemeral(path) || OF_SERVICES.matcher(AtomicWrites.targetOf(path)).matches();
     }
 
-    /** Whether a file holds no configuration: it is of a service, or an editor has left it. */
+    /** Whether a file is a key or a certificate that Proxmox generates and renews. */
+    public static boolean isGenerated(String path) {
+        return GENERATED.matcher(path).matches();
+    }
+
+    /** Whether a file is known to be state: an old version would contradict the present. */
+    public static boolean isState(String path) {
+        return isOfServices(path) || isGenerated(path) || RECORDS.matcher(path).matches();
+    }
+
+    /** Whether the history hides a file: it is of a service, or an editor has left it. */
     public static boolean isAny(String path) {
         String name = path.substring(path.lastIndexOf('/') + 1);
         return isOfServices(path) || OF_EDITORS.matcher(name).matches();

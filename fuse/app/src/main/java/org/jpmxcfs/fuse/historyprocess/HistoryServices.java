@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
 import org.jpmxcfs.fuse.status.AuthorStatus;
@@ -29,6 +30,7 @@ import org.jpmxcfs.fuse.tab.HistoryTab;
 import org.jpmxcfs.fuse.tab.TabRequests;
 import org.jpmxcfs.fuse.tab.TabWatch;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.ProgressListener;
 
 /** Builds the services of the history process, gives each request its handler, and stops them. */
 final class HistoryServices {
@@ -65,9 +67,12 @@ final class HistoryServices {
         findings = new TreeCheck(tree, settings.nodeName());
 
         LinkRequests.Options options = settings.options();
+        StateFiles states =
+                new StateFiles(
+                        query -> history.read(ProgressListener.NONE, it -> it.readPast(query)));
         baseline =
                 given(options.baseline())
-                        .map(path -> new BaselineMonitor(Path.of(path), tree::files));
+                        .map(path -> new BaselineMonitor(Path.of(path), tree::files, states));
         reporter = options.syslog().isEmpty() ? Optional.empty() : Optional.of(reporter());
         MailSource source = new MailSource(settings, daemon, history, tree, findings);
         mail = given(options.dailyMail()).map(LocalTime::parse).map(source::mailAt);

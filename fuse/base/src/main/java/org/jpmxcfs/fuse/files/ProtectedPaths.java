@@ -13,9 +13,8 @@ import org.jpmxcfs.materializer.history.BackgroundPaths;
 public final class ProtectedPaths {
     private static final Pattern GUESTS = path("nodes/[^/]+/(qemu-server|lxc|openvz)(/.*)?");
 
-    /** What belongs to a key, and the configuration in which services keep their state. */
-    private static final Pattern OTHERS =
-            path(".*\\.pem|nodes/[^/]+/ssh_known_hosts|replication\\.cfg");
+    /** Certificates, whose keys are secret, and configuration in which services keep state. */
+    private static final Pattern OTHERS = path(".*\\.pem|replication\\.cfg");
 
     private ProtectedPaths() {}
 
@@ -30,6 +29,7 @@ public final class ProtectedPaths {
         // Among the secrets are the locks, and the files of this program.
         return TreePaths.isSecret(target)
                 || BackgroundPaths.isOfServices(target)
+                || BackgroundPaths.isGenerated(target)
                 || OTHERS.matcher(target).matches();
     }
 

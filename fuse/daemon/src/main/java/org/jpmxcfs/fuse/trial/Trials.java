@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.trial.TrialFiles.Found;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
@@ -335,7 +336,7 @@ public final class Trials {
         }
     }
 
-    /** Keeps files that another user has changed, and the corosync.conf of a new cluster. */
+    /** Keeps state, files that another user has changed, and the corosync.conf of a new cluster. */
     private Trial.Outcome decide(Trial trial, SortedMap<String, byte[]> saved) throws IOException {
         List<String> changed = changed(trial, saved);
         List<String> restored = new ArrayList<>(changed.stream().map(Names::toText).toList());
@@ -347,6 +348,12 @@ public final class Trials {
             try (OpenPast past = history.open()) {
                 LiveHistory changes = past.history(ProgressListener.NONE);
                 OtherAuthors others = new OtherAuthors(changes, trial);
+                List<String> unknown =
+                        changed.stream().filter(it -> mayBeState(it, trial)).toList();
+                for (String path : StateFiles.in(past).among(unknown, others.start)) {
+                    restored.remove(Names.toText(path));
+                    kept.add(Names.toText(path) + ": state that Proxmox keeps up to date");
+                }
                 for (String path : changed) {
                     Optional<String> other = others.of(path);
                     if (other.isPresent() && restored.remove(Names.toText(path))) {
@@ -358,6 +365,16 @@ public final class Trials {
             }
         }
         return new Trial.Outcome(clock.millis(), restored, kept);
+    }
+
+    /**
+     * A trial guards against a lock-out through Proxmox's API. So it also undoes an unknown file
+     * that has the suffix of Proxmox's configuration files.
+     */
+    private static boolean mayBeState(String path, Trial trial) {
+        return StateFiles.isUnknown(path)
+                && Stream.of(".cfg", ".conf", ".fw").noneMatch(path::endsWith)
+                && !trial.paths().contains(Names.toText(path));
     }
 
     /**

@@ -376,6 +376,25 @@ class TrialsTest {
         assertFalse(files.list(TrialPaths.DIRECTORY).stream().anyMatch(n -> n.startsWith("saved")));
     }
 
+    @Test
+    void shouldKeepUnknownStateAndUndoUnknownConfiguration() throws IOException {
+        // given
+        trials.begin(ANNA, "a", LENGTH, List.of("firewall", "named"));
+        for (String path : List.of("firewall/counters", "firewall/zones.cfg", "named")) {
+            write(SERVICE, path, "new");
+        }
+        write(ANNA, "firewall/notes", "new");
+
+        // when
+        Trial.Outcome outcome = trials.undo().orElseThrow().outcome();
+
+        // then
+        assertEquals(List.of("firewall/notes", "firewall/zones.cfg", "named"), outcome.restored());
+        assertEquals(
+                List.of("firewall/counters: state that Proxmox keeps up to date"), outcome.kept());
+        assertEquals("new", text("firewall/counters"));
+    }
+
     private void write(Author by, String path, String text) throws IOException {
         files.by(by).replace(path, text.getBytes(StandardCharsets.UTF_8));
     }

@@ -93,7 +93,7 @@ public final class ApplyCommand extends PrintingCommand {
     protected void run() throws IOException {
         LiveMount mount = baseline.mount();
         SharedFiles tree = mount.files();
-        DirectoryMerge merge = baseline.compare(tree, isOverwriting, this::note);
+        DirectoryMerge merge = baseline.compare(mount, isOverwriting, this::note);
         Drift drift = merge.toWrite();
         RestorationPlan plan = drift.plan(tree, isPruning);
         show(drift);

@@ -50,7 +50,7 @@ public final class DriftCommand extends PrintingCommand {
     @Override
     protected void run() throws IOException {
         LiveMount mount = baseline.mount();
-        merge = baseline.compare(mount.files(), false, this::note);
+        merge = baseline.compare(mount, false, this::note);
         List<Deviation> deviations = deviations(merge.drift(), mount);
         if (json.isWanted()) {
             deviations.forEach(one -> out.println(object(one)));

@@ -5,8 +5,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.git.baseline.DirectoryMerge;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,13 +33,20 @@ public final class BaselineOptions {
     @Mixin private TreeMountOption mount;
 
     /** Compares the directory with the tree. */
-    public DirectoryMerge compare(SharedFiles tree, boolean isOverwriting, Consumer<String> notes)
+    public DirectoryMerge compare(LiveMount live, boolean isOverwriting, Consumer<String> notes)
             throws IOException {
         List<String> named = new ArrayList<>();
         for (String path : only) {
             named.add(TreePath.of(path).name());
         }
-        return new DirectoryMerge(directory, named, tree, isOverwriting, notes);
+        StateFiles states =
+                new StateFiles(
+                        query -> {
+                            try (OpenPast past = OpenPast.of(live.data())) {
+                                return query.of(past);
+                            }
+                        });
+        return new DirectoryMerge(directory, named, live.files(), states, isOverwriting, notes);
     }
 
     public LiveMount mount() throws UserException {

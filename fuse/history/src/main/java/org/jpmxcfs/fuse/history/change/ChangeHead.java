@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.Optional;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 
 /**

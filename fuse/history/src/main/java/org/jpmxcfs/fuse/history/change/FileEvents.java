@@ -3,25 +3,18 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 
 /** Recognises the events of files in which no object changed. */
 final class FileEvents {
     private static final String SDN_RUNNING = "sdn/.running-config";
     private static final String CA_SERIAL = "priv/pve-root-ca.srl";
-
-    /** Keys and certificates that Proxmox generates when it sets up a cluster or a node. */
-    private static final Pattern GENERATED =
-            Pattern.compile(
-                    "pve-root-ca\\.pem|pve-www\\.key"
-                            + "|priv/(pve-root-ca\\.key|authorized_keys|known_hosts)"
-                            + "|nodes/[^/]+/(pve-ssl\\.(key|pem)|ssh_known_hosts)");
 
     private final Change change;
     private final boolean hasObjects;
@@ -94,7 +87,7 @@ final class FileEvents {
     private boolean isRoutine(ChangedFile file) {
         return (file.isDirectory() && file.paths().size() == 1)
                 || file.path().equals(CA_SERIAL)
-                || (file.effect() == Effect.ADDED && GENERATED.matcher(file.path()).matches())
+                || (file.effect() == Effect.ADDED && BackgroundPaths.isGenerated(file.path()))
                 || (file.isBlank() && (hasObjects || !change.head().isByHand()))
                 || isBackup(file);
     }

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.undo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,14 +23,18 @@ import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** Takes back one change in a draft, as a whole or not at all, by the {@link UndoTable}. */
@@ -38,6 +43,7 @@ final class ChangeUndo {
     record Context(
             HistoryView view,
             FileVersions versions,
+            StateFiles states,
             RestorationTarget target,
             UndoOptions options) {}
 
@@ -63,21 +69,49 @@ final class ChangeUndo {
     private final Change change;
     private final Optional<String> named;
     private final List<Entry> entries = new ArrayList<>();
+    private final Set<ChangedFile> states = new HashSet<>();
 
     /**
      * Looks up the events of a change.
      *
      * @param named the path that the user has given
+     * @param isSingle whether the user has chosen this very change
      */
-    ChangeUndo(Context context, Change change, Optional<String> named) {
+    ChangeUndo(Context context, Change change, Optional<String> named, boolean isSingle)
+            throws IOException {
         this.context = context;
         this.change = change;
         this.named = named;
+        // To choose a change of nothing but unknown files is to name them.
+        boolean namesUnknown =
+                isSingle
+                        && change.files().stream()
+                                .allMatch(
+                                        it -> it.isDirectory() || StateFiles.isUnknown(it.path()));
+        for (ChangedFile file : change.files()) {
+            if (!namesUnknown && !named.equals(Optional.of(file.path())) && isState(file)) {
+                states.add(file);
+            }
+        }
         change.objects().forEach(this::lookUp);
     }
 
+    private boolean isState(ChangedFile file) throws IOException {
+        if (BackgroundPaths.isGenerated(file.path())) {
+            // A mistake with a key can be undone, and a renewal cannot. Proxmox calls openssl.
+            Author by = change.head().by();
+            return !by.isKnown() || Programs.isAnyOfProxmox(by) || by.program().equals("openssl");
+        }
+        // An unknown file that went with its object comes back with it.
+        return file.paths().stream().anyMatch(BackgroundPaths::isState)
+                || (!file.isDirectory()
+                        && file.pathAfter().isPresent()
+                        && context.states.isState(file.path(), file.indexBefore()));
+    }
+
     private void lookUp(ChangedObject object) {
-        UndoTable table = new UndoTable(object, named.equals(Optional.of(object.file().path())));
+        boolean isNamed = named.equals(Optional.of(object.file().path()));
+        UndoTable table = new UndoTable(object, isNamed, states.contains(object.file()));
         object.events()
                 .forEach(event -> entries.add(new Entry(object, event, event.accept(table))));
         object.dependents().forEach(this::lookUp);
@@ -86,6 +120,14 @@ final class ChangeUndo {
     /** Whether it has only changed Proxmox's own state. */
     boolean isOnlyState() {
         return !entries.isEmpty() && entries.stream().allMatch(entry -> entry.is(Treatment.LEFT));
+    }
+
+    /** A sentence for each file of state that stays. */
+    List<String> statesLeft() {
+        return entries.stream()
+                .filter(entry -> entry.is(Treatment.LEFT) && states.contains(entry.object.file()))
+                .map(entry -> entry.verdict.text())
+                .toList();
     }
 
     /**
@@ -105,8 +147,8 @@ final class ChangeUndo {
         for (ChangedFile file : change.files()) {
             if (file.isOfGuest() && removedWhole.contains(file.guest().orElseThrow().life())) {
                 fileUndo(file, draft, takenBack).planRemoval();
-            } else if (!hasObjects
-                    || !file.isBlank()) { // Proxmox may have filled a blank one since
+            } else if (!states.contains(file) && !(hasObjects && file.isBlank())) {
+                // Proxmox may have filled a blank file since.
                 fileUndo(file, draft, takenBack).plan(named);
             }
         }
@@ -233,8 +275,11 @@ final class ChangeUndo {
 
     /** Refuses a change for which nothing was planned, unless it is out of effect. */
     void requireUndone(Draft draft) throws IOException {
-        if (isOnlyState()) {
-            throw entries.get(0).verdict.refusal();
+        Optional<Entry> left = entries.stream().filter(it -> it.is(Treatment.LEFT)).findFirst();
+        if (left.isPresent()
+                && entries.stream()
+                        .allMatch(it -> it.is(Treatment.LEFT) || it.object.file().isDirectory())) {
+            throw left.get().verdict.refusal();
         }
         // Beside files, a directory is a side effect that others may use by now.
         boolean isOfDirectories = change.files().stream().allMatch(ChangedFile::isDirectory);

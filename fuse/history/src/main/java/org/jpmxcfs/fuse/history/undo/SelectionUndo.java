@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -67,6 +69,7 @@ final class SelectionUndo {
                                 Optional.empty(),
                                 true),
                         change -> !isSelectable(change) || changes.add(change));
+        Set<String> statesLeft = removeStates(changes);
         Collections.reverse(changes);
         context.versions().load(changes);
         findNewGuests();
@@ -79,6 +82,7 @@ final class SelectionUndo {
             }
             List<String> findings = NewFindings.of(draft);
             if (context.options().isForced() || !avoidedFindings.addAll(findings)) {
+                statesLeft.forEach(draft::note);
                 withoutUser().ifPresent(draft::note);
                 return new UndoPlan(
                         List.copyOf(undone),
@@ -90,15 +94,31 @@ final class SelectionUndo {
         }
     }
 
-    private boolean isSelectable(Change change) {
-        return change.head().undo().isEmpty() && isDeliberate(change);
+    private static boolean isSelectable(Change change) {
+        return change.head().undo().isEmpty() && !isRoutine(change);
+    }
+
+    /** Removes the changes of nothing but Proxmox's state, and returns notes on its files. */
+    private Set<String> removeStates(List<Change> some) throws IOException {
+        Set<String> notes = new TreeSet<>();
+        for (Iterator<Change> all = some.iterator(); all.hasNext(); ) {
+            ChangeUndo undo = undoOf(all.next());
+            notes.addAll(undo.statesLeft());
+            if (undo.isOnlyState()) {
+                all.remove();
+            }
+        }
+        return notes;
+    }
+
+    private ChangeUndo undoOf(Change change) throws IOException {
+        return new ChangeUndo(context, change, Optional.empty(), false);
     }
 
     /** Routine changes are left as they are, except directories. */
-    private boolean isDeliberate(Change change) {
+    private static boolean isRoutine(Change change) {
         return change.objects().stream()
-                        .anyMatch(object -> !object.isRoutine() || object.file().isDirectory())
-                && !new ChangeUndo(context, change, Optional.empty()).isOnlyState();
+                .allMatch(object -> object.isRoutine() && !object.file().isDirectory());
     }
 
     private void findNewGuests() throws IOException {
@@ -132,11 +152,12 @@ final class SelectionUndo {
                         ChangeQuery.of(new Subject.OfGuest(life), ChangeFilter.ALL),
                         change -> {
                             Change own = configurationPart(change, life);
-                            if (!selected.contains(change.head().number()) && isDeliberate(own)) {
+                            if (!selected.contains(change.head().number()) && !isRoutine(own)) {
                                 others.add(own);
                             }
-                            return others.isEmpty();
+                            return true;
                         });
+        removeStates(others);
         return others.isEmpty();
     }
 
@@ -197,7 +218,7 @@ final class SelectionUndo {
                                 isConfiguration(file, unplanned)
                                         ? Optional.empty()
                                         : Optional.of(file));
-        ChangeUndo undo = new ChangeUndo(context, rest, Optional.empty());
+        ChangeUndo undo = undoOf(rest);
         Draft next = undo.applyTo(before, takenBack, newGuests.keySet());
         if (!next.differsFrom(before)) {
             undo.requireNoPendingUndo(before);
@@ -245,9 +266,7 @@ final class SelectionUndo {
                                 removedGuests.contains(file)
                                         ? Optional.empty()
                                         : Optional.of(file));
-        return !new ChangeUndo(context, others, Optional.empty())
-                .secretsBetween(before, after)
-                .isEmpty();
+        return !undoOf(others).secretsBetween(before, after).isEmpty();
     }
 
     private void requireRemovable(NewGuest guest, Change change) throws RefusedException {

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -41,7 +42,11 @@ public final class UndoPlanner {
         this.past = past;
         this.context =
                 new ChangeUndo.Context(
-                        view, new FileVersions(past.timeline(), progress), target, options);
+                        view,
+                        new FileVersions(past.timeline(), progress),
+                        StateFiles.in(past),
+                        target,
+                        options);
     }
 
     /**
@@ -116,7 +121,7 @@ public final class UndoPlanner {
     private UndoPlan plan(Change change, Optional<String> named) throws IOException {
         context.versions().load(List.of(change));
         try {
-            ChangeUndo undo = new ChangeUndo(context, change, named);
+            ChangeUndo undo = new ChangeUndo(context, change, named, true);
             Draft present = new Draft(context.target());
             Draft draft = undo.applyTo(present, Set.of(), Set.of());
             RestorationPlan files = draft.plan();
@@ -127,6 +132,7 @@ public final class UndoPlanner {
             if (!findings.isEmpty() && !context.options().isForced()) {
                 throw NewFindings.refusal(findings);
             }
+            undo.statesLeft().forEach(draft::note);
             undo.secretsBetween(present, draft).forEach(draft::note);
             return new UndoPlan(List.of(change.head()), List.of(), draft.notes(), findings, files);
         } catch (RefusedException refused) {

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.util.List;
-import java.util.Set;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
@@ -14,7 +13,6 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.model.TreePaths;
-import org.jpmxcfs.materializer.history.BackgroundPaths;
 
 /**
  * For each kind of event: whether an undo reverses it, or why not and what to run instead.
@@ -23,14 +21,12 @@ import org.jpmxcfs.materializer.history.BackgroundPaths;
  * undo.reversal}, which may still refuse. A test compares {@code docs/reference/undo.md} with it.
  *
  * @param object the one that the events happened to
- * @param isNamed whether the user has named its file, and so takes the risk for a state
+ * @param isNamed whether the user has named its file, and so takes the risk
+ * @param isState whether its file is state that this undo leaves alone
  */
-record UndoTable(ChangedObject object, boolean isNamed) implements Event.Visitor<Verdict> {
+record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
+        implements Event.Visitor<Verdict> {
     static final String OTHER_MEMBERS = "it changed the members of the cluster";
-
-    /** Files that record what was applied or handed out, beside those that services rewrite. */
-    private static final Set<String> STATES =
-            Set.of("sdn/.running-config", "priv/ipam.db", "priv/macs.db", "priv/pve-root-ca.srl");
 
     // --- any object ------------------------------------------------------------------------------
 
@@ -275,7 +271,7 @@ record UndoTable(ChangedObject object, boolean isNamed) implements Event.Visitor
 
     @Override
     public Verdict fileChanged(Event.FileChanged event) {
-        if (isState(object.file().path())) {
+        if (isState) {
             return state();
         }
         boolean hadSecret =
@@ -287,9 +283,7 @@ record UndoTable(ChangedObject object, boolean isNamed) implements Event.Visitor
 
     @Override
     public Verdict fileMoved(Event.FileMoved event) {
-        return object.file().paths().stream().anyMatch(UndoTable::isState)
-                ? state()
-                : Verdict.REVERSED;
+        return isState ? state() : Verdict.REVERSED;
     }
 
     @Override
@@ -299,14 +293,12 @@ record UndoTable(ChangedObject object, boolean isNamed) implements Event.Visitor
 
     // --- parts of entries ------------------------------------------------------------------------
 
-    private static boolean isState(String path) {
-        return STATES.contains(path) || BackgroundPaths.isOfServices(path);
-    }
-
     private Verdict state() {
-        return unlessNamed(
-                Printable.path(object.file().path()) + " records a state, and is no configuration",
-                "undo the change that caused it");
+        String path = Printable.path(object.file().path());
+        return new Verdict(
+                Treatment.LEFT,
+                path + " is state that Proxmox keeps up to date, and stays as it is",
+                "to write it all the same, name it: 'jpmxcfs undo CHANGE %s'".formatted(path));
     }
 
     private Verdict unlessNamed(String reason, String remedy) {

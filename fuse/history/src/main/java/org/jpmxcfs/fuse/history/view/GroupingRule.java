@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.EditGrouping;
-import org.jpmxcfs.fuse.history.change.Programs;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 
 /**

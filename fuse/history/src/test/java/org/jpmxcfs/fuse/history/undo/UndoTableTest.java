@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.junit.jupiter.api.Test;
 
 /** Compares the table of the manual with that of the code. */
@@ -144,7 +145,7 @@ class UndoTableTest {
         ChangedFile file = new ChangedFile(at, at, 1, 2, false, Optional.empty(), List.of(), true);
         ChangedObject object =
                 new ChangedObject(GUEST, file, List.of(sections), List.of(event), List.of(), false);
-        return event.accept(new UndoTable(object, false));
+        return event.accept(new UndoTable(object, false, BackgroundPaths.isState(path)));
     }
 
     private static String words(String name) {

@@ -407,16 +407,16 @@ class UndoTest {
                         "anna@pve",
                         "edit",
                         files -> {
-                            files.replace(FILE, Names.toBytes("bad\n"));
+                            files.replace("vzdump.conf", Names.toBytes("bad\n"));
                             files.replace(OPTIONS, Names.toBytes("keyboard: fr\n"));
                         });
         UndoPlan plan = bench.plan(undo -> undo.of(bad));
-        bench.save(FILE, "newer\n");
+        bench.save("vzdump.conf", "newer\n");
         Map<String, String> before = bench.tree();
 
         UndoReport report = bench.carryOut(plan);
 
-        assertContains(FILE + " was changed a moment ago", report.trouble());
+        assertContains("vzdump.conf was changed a moment ago", report.trouble());
         assertEquals(before, bench.tree());
     }
 

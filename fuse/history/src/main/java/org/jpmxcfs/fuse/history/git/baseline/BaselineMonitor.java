@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -19,6 +20,7 @@ public final class BaselineMonitor implements AutoCloseable {
 
     private final Path directory;
     private final Supplier<SharedFiles> tree;
+    private final StateFiles states;
     private final BackgroundTask task =
             new BackgroundTask(
                     "baseline",
@@ -28,9 +30,10 @@ public final class BaselineMonitor implements AutoCloseable {
     private volatile List<String> differing; // null before the first comparison
     private volatile long dueNanos = System.nanoTime();
 
-    public BaselineMonitor(Path directory, Supplier<SharedFiles> tree) {
+    public BaselineMonitor(Path directory, Supplier<SharedFiles> tree, StateFiles states) {
         this.directory = directory;
         this.tree = tree;
+        this.states = states;
         task.startAfter(BackgroundTask.UNTIL_WOKEN);
     }
 
@@ -51,7 +54,7 @@ public final class BaselineMonitor implements AutoCloseable {
         BaselineScope scope = BaselineScope.of(directory, List.of());
         BaselineDirectory intended = BaselineDirectory.read(directory, scope::includes);
         differing =
-                Drift.between(tree.get(), intended, scope).files().stream()
+                Drift.between(tree.get(), intended, scope, states).files().stream()
                         .map(file -> Names.toText(file.pathBefore()))
                         .toList();
         return BackgroundTask.UNTIL_WOKEN;

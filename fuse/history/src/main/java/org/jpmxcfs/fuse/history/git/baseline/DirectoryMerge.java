@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.git.FileMerge;
 import org.jpmxcfs.fuse.history.git.GitCheckout;
 import org.jpmxcfs.fuse.history.git.MaskedSecrets;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 
@@ -62,6 +63,7 @@ public final class DirectoryMerge {
             Path root,
             List<String> named,
             SharedFiles tree,
+            StateFiles states,
             boolean isOverwriting,
             Consumer<String> notes)
             throws IOException {
@@ -72,7 +74,7 @@ public final class DirectoryMerge {
         scope = BaselineScope.of(root, named);
         directory = BaselineDirectory.read(root, scope::includes);
         checkout = GitCheckout.at(root, tree, !isOverwriting, notes);
-        drift = Drift.between(tree, directory, scope);
+        drift = Drift.between(tree, directory, scope, states);
         if (checkout.isPresent()) {
             for (FileDifference file : drift.files()) {
                 String path = file.pathBefore();
@@ -80,6 +82,11 @@ public final class DirectoryMerge {
             }
         }
         directory.skipped().forEach(notes);
+        for (String path : drift.states()) {
+            notes.accept(
+                    Printable.path(path)
+                            + " differs, and is left out: it is state that Proxmox keeps up to date; name it with --only");
+        }
         noteUnknownNames();
         noteLeftOut();
     }
@@ -198,7 +205,7 @@ public final class DirectoryMerge {
                 requireFinished(file);
             }
         }
-        return new Drift(wanted);
+        return new Drift(wanted, drift.states());
     }
 
     private void requireRightMerges() throws IOException {
@@ -255,6 +262,7 @@ public final class DirectoryMerge {
             if (written.contains(path)
                     || (isMerged
                             && scope.includes(path)
+                            && !drift.states().contains(path)
                             && directory.isComparable(path)
                             && (committed.contains(path)
                                     || !isSame(path, content, checkout.get().common(path))))) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.git.MaskedSecrets;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -21,9 +23,14 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * The differences between the tree and a directory with the intended configuration.
  *
  * @param files those that differ, by path: before is the tree, after is the directory
+ * @param states the paths of further files that differ, but are state and were not named
  */
-public record Drift(List<FileDifference> files) {
-    static Drift between(SharedFiles tree, BaselineDirectory directory, BaselineScope scope)
+public record Drift(List<FileDifference> files, Set<String> states) {
+    static Drift between(
+            SharedFiles tree,
+            BaselineDirectory directory,
+            BaselineScope scope,
+            StateFiles stateFiles)
             throws IOException {
         List<String> roots = scope.named().isEmpty() ? List.of("") : scope.named();
         SortedMap<String, byte[]> present = tree.contents(roots, scope::includes);
@@ -38,7 +45,14 @@ public record Drift(List<FileDifference> files) {
                 files.add(new FileDifference(path, now, path, intended));
             }
         }
-        return new Drift(files);
+        List<String> unnamed =
+                files.stream()
+                        .map(FileDifference::pathBefore)
+                        .filter(path -> !scope.named().contains(path))
+                        .toList();
+        Set<String> states = stateFiles.among(unnamed, 0);
+        files.removeIf(file -> states.contains(file.pathBefore()));
+        return new Drift(files, states);
     }
 
     /** What the tree is to hold for a content of the directory. */

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.TreePaths;
@@ -71,9 +72,11 @@ final class ActionPlanner {
     private final List<String> notes = new ArrayList<>();
     private final Set<Long> moved = new TreeSet<>(); // guests that have come here from another node
     private final Set<Long> planned = new HashSet<>(); // guests
-    private GuestIds presentGuests; // null unless a past state is restored, as the next two
+    private GuestIds presentGuests; // null unless a past state is restored, as the next four
     private Map<Long, GuestPath> pastGuests;
     private GuestLives lives;
+    private StateFiles states;
+    private long pastIndex;
 
     ActionPlanner(RestorationTarget target, boolean isExact) {
         this.target = target;
@@ -86,11 +89,14 @@ final class ActionPlanner {
      *
      * @param isAlone whether the node is in no cluster now
      */
-    RestorationPlan plan(PastState then, String path, boolean isAlone, GuestLives lives)
+    RestorationPlan plan(
+            PastState then, String path, boolean isAlone, GuestLives lives, StateFiles states)
             throws IOException {
         presentGuests = GuestIds.of(now);
         pastGuests = then.guests();
         this.lives = lives;
+        this.states = states;
+        pastIndex = then.index();
         hasLeftCluster =
                 isAlone
                         && now.kind(CorosyncConf.PATH) == SharedFiles.Kind.NOTHING
@@ -201,7 +207,8 @@ final class ActionPlanner {
                     || (next.equals(CorosyncConf.PATH)
                             && hasOtherMembers(then.content(nextThen)))) {
                 kept.add(next);
-            } else if (!isStateOfServices(next)) {
+            } else if (!staysAsState(
+                    next, child.isDirectory() ? Optional.empty() : then.content(nextThen))) {
                 add(then, child, nextThen, next);
             }
         }
@@ -340,14 +347,28 @@ final class ActionPlanner {
     /** Like {@link #delete}, but keeps what only an explicit path may remove. */
     private boolean deleteUnnamed(String path) throws IOException {
         return !BackgroundPaths.isOfServices(path)
+                && !staysAsState(path, Optional.empty())
                 && !path.equals(CorosyncConf.PATH)
                 && delete(path);
     }
 
-    /** Whether services have a newer key or state, or would act on one that is of no use. */
-    private boolean isStateOfServices(String path) throws IOException {
-        return BackgroundPaths.isEphemeral(path)
-                || (BackgroundPaths.isOfServices(path) && now.kind(path) == SharedFiles.Kind.FILE);
+    /**
+     * Whether a file that is not named stays, because Proxmox has a newer state in it, or would act
+     * on one that is of no use. A note names it, unless the history hides it too.
+     */
+    private boolean staysAsState(String path, Optional<byte[]> past) throws IOException {
+        Optional<byte[]> present = now.readIfFile(path);
+        if (present.isEmpty() || BackgroundPaths.isOfServices(path)) {
+            return present.isPresent() || BackgroundPaths.isEphemeral(path);
+        }
+        if (states == null || Versions.isSame(present, past) || !states.isState(path, pastIndex)) {
+            return false;
+        }
+        kept.add(path);
+        notes.add(
+                Printable.path(path)
+                        + " is state that Proxmox keeps up to date, and stays unless you name it");
+        return true;
     }
 
     /**

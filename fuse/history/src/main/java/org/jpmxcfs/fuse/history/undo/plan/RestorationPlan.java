@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.Subnet;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
@@ -131,7 +132,8 @@ public final class RestorationPlan {
             ProgressListener progress)
             throws IOException {
         try (PastState then = past.at(moment, progress)) {
-            return new ActionPlanner(now, isExact).plan(then, path, past.isAlone(), lives);
+            return new ActionPlanner(now, isExact)
+                    .plan(then, path, past.isAlone(), lives, StateFiles.in(past));
         }
     }
 
@@ -279,9 +281,14 @@ public final class RestorationPlan {
         if (failure instanceof FileAlreadyExistsException) {
             return "this guest is configured elsewhere; move or delete that first";
         }
-        return failure instanceof FileSystemException refused && refused.getReason() != null
-                ? refused.getReason()
-                : FailureText.of(failure);
+        String reason =
+                failure instanceof FileSystemException refused && refused.getReason() != null
+                        ? refused.getReason()
+                        : FailureText.of(failure);
+        // With EIO, pmxcfs says that the outcome is unknown.
+        return reason.contains("Input/output error")
+                ? reason + "; the cluster may have made the change nevertheless: look at the file"
+                : reason;
     }
 
     /**

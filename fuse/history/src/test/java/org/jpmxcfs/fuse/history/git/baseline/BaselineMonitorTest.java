@@ -20,7 +20,8 @@ class BaselineMonitorTest {
         Path directory = Files.createDirectory(root.resolve("intended"));
         Files.writeString(directory.resolve("storage.cfg"), "intended");
         try (StoredNode node = StoredNode.open(root.resolve("data"));
-                BaselineMonitor monitor = new BaselineMonitor(directory, node::files)) {
+                BaselineMonitor monitor =
+                        new BaselineMonitor(directory, node::files, Clone.statesOf(node))) {
             node.write("storage.cfg", "other");
 
             // when / then
@@ -33,7 +34,8 @@ class BaselineMonitorTest {
     void shouldSayWhyTheDirectoryCannotBeRead() throws Exception {
         try (StoredNode node = StoredNode.open(root.resolve("data"));
                 BaselineMonitor monitor =
-                        new BaselineMonitor(root.resolve("missing"), node::files)) {
+                        new BaselineMonitor(
+                                root.resolve("missing"), node::files, Clone.statesOf(node))) {
             Until.holds("it has tried", () -> !monitor.status().trouble().isEmpty());
             String trouble = monitor.status().trouble();
             assertTrue(trouble.contains("missing: no directory there"), trouble);

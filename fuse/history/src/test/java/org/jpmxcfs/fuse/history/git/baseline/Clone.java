@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.git.GitPull;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -56,6 +57,15 @@ final class Clone {
                 .read(path)
                 .map(it -> new String(it, StandardCharsets.UTF_8))
                 .orElse(null);
+    }
+
+    static StateFiles statesOf(StoredNode node) {
+        return new StateFiles(
+                query -> {
+                    try (OpenPast past = OpenPast.upTo(node.data(), node.lastIndex())) {
+                        return query.of(past);
+                    }
+                });
     }
 
     private static SharedFiles filesOf(StoredNode node) {
@@ -118,7 +128,8 @@ final class Clone {
         SharedFiles tree = filesOf(node);
         notes.clear();
         DirectoryMerge merge =
-                new DirectoryMerge(directory, List.of(only), tree, isOverwriting, notes::add);
+                new DirectoryMerge(
+                        directory, List.of(only), tree, statesOf(node), isOverwriting, notes::add);
         Set<String> written = new TreeSet<>();
         for (FileDifference file : merge.toWrite().files()) {
             if (file.after() == null) {
@@ -136,7 +147,8 @@ final class Clone {
     /** Where each file that differs has changed, as {@code drift} says. */
     Map<String, String> sides() throws IOException {
         DirectoryMerge merge =
-                new DirectoryMerge(directory, List.of(), node.files(), false, notes::add);
+                new DirectoryMerge(
+                        directory, List.of(), node.files(), statesOf(node), false, notes::add);
         Map<String, String> sides = new TreeMap<>();
         for (FileDifference file : merge.drift().files()) {
             Optional<String> side = merge.sideOf(file).map(DirectoryMerge.Side::word);

@@ -11,10 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.AfterEach;
@@ -184,9 +187,31 @@ class DriftTest {
         }
     }
 
+    @Test
+    void shouldLeaveStateUnlessItIsNamed() throws IOException {
+        // given
+        SharedFiles proxmox = node.filesBy(new Author(0, Author.NO_LOGIN, 7, "pvestatd"));
+        proxmox.replace("counters", new byte[1]);
+        proxmox.replace("leases", new byte[1]);
+        node.filesBy(new Author(0, 0, 8, "vim")).replace("notes", new byte[1]);
+        for (String path : List.of("counters", "notes", "cluster-id")) {
+            write(path, "other");
+        }
+
+        // then
+        assertEquals(List.of("notes"), paths(compare(WHOLE)));
+        assertEquals(Set.of("counters", "leases"), compare(WHOLE).states());
+        assertEquals(
+                List.of("counters"),
+                paths(compare(new BaselineScope(List.of("counters"), List.of()))));
+    }
+
     private Drift compare(BaselineScope scope) throws IOException {
         return Drift.between(
-                node.files(), BaselineDirectory.read(directory, scope::includes), scope);
+                node.files(),
+                BaselineDirectory.read(directory, scope::includes),
+                scope,
+                Clone.statesOf(node));
     }
 
     private static List<String> paths(Drift drift) {

@@ -208,7 +208,13 @@ class PullBySettingTest {
         clone.pull();
         clone.commit(GUEST, EDITED + "lock: backup\n");
         Drift drift =
-                new DirectoryMerge(clone.directory, List.of(GUEST), node.files(), false, note -> {})
+                new DirectoryMerge(
+                                clone.directory,
+                                List.of(GUEST),
+                                node.files(),
+                                Clone.statesOf(node),
+                                false,
+                                note -> {})
                         .toWrite();
 
         String message =

@@ -1,6 +1,7 @@
-package org.jpmxcfs.fuse.history.change;
+package org.jpmxcfs.fuse.proxmox.author;
 
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Author;
 
 /** Classifies the program that wrote an entry. */
@@ -29,8 +30,15 @@ public final class Programs {
         return by.program().startsWith("jpmxcfs") || by.program().startsWith("token:");
     }
 
-    static boolean isOfProxmox(Author by) {
+    /** Whether it is Proxmox's API, a task, or a command that calls the API. */
+    public static boolean isOfProxmox(Author by) {
         return by.isApiWorker() || by.isTask() || PROXMOX_COMMANDS.contains(by.program());
+    }
+
+    /** The same, or one of its services and other tools, including those of later releases. */
+    public static boolean isAnyOfProxmox(Author by) {
+        return isOfProxmox(by)
+                || Stream.of("pve", "proxmox", "qm", "vzdump").anyMatch(by.program()::startsWith);
     }
 
     /** Whether one save may take several processes and steps, as with a shell or an editor. */
