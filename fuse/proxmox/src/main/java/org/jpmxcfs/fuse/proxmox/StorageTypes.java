@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.proxmox;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 
@@ -11,13 +13,31 @@ public final class StorageTypes {
     /** They have no disks of guests that run. */
     private static final Set<String> WITHOUT_DISKS = Set.of("pbs", "esxi");
 
+    /** The content types that include others. */
+    private static final Map<String, String> GENERIC =
+            Map.of("vm-vol", "images", "vm-state", "images", "ct-vol", "rootdir");
+
+    private static final List<String> CONTENTS =
+            SectionFile.items(
+                    "images vm-vol vm-state rootdir ct-vol backup import iso none snippets vztmpl");
+
     private StorageTypes() {}
 
-    /** Whether several machines see the same disks of guests on a storage. */
+    /** Whether several machines see the same volumes of guests on a storage. */
     public static boolean isShared(Section storage) {
         return !WITHOUT_DISKS.contains(storage.type())
                 && (!LOCAL.contains(storage.type()) || isSet(storage, "shared"))
-                && (storage.allows("content", "images") || storage.allows("content", "rootdir"));
+                && GENERIC.keySet().stream().anyMatch(type -> mayHold(storage, type));
+    }
+
+    /**
+     * Whether a storage is for a content type, such as {@code vm-vol}. A new type may include it.
+     */
+    public static boolean mayHold(Section storage, String type) {
+        return storage.allows("content", type)
+                || storage.allows("content", GENERIC.getOrDefault(type, type))
+                || SectionFile.items(storage.property("content").orElseThrow()).stream()
+                        .anyMatch(listed -> Typos.isNew(listed, CONTENTS));
     }
 
     /** Whether a switch is there and not off. */

@@ -47,8 +47,9 @@ final class GuestCheck {
             if (!storage.isOn(guest.path().node())) {
                 add(guest, FindingCode.STORAGE_NOT_ON_NODE, id, "which its node does not have");
             }
-            String content = guest.path().type() == GuestType.QEMU ? "images" : "rootdir";
-            if (!storage.isFor(content) && hasDiskOn(guest, id)) {
+            boolean isVm = guest.path().type() == GuestType.QEMU;
+            if (!storage.isFor(isVm ? "vm-vol" : "ct-vol") && hasDiskOn(guest, id)) {
+                String content = isVm ? "images" : "rootdir";
                 String reason = "whose content lacks %s, so it cannot start".formatted(content);
                 add(guest, FindingCode.STORAGE_WITHOUT_DISKS, id, reason);
             }

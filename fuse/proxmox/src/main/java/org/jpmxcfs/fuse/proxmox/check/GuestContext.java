@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
@@ -60,23 +61,25 @@ record GuestContext(
      * A storage.
      *
      * @param nodes those that it is restricted to, if it is
-     * @param content the kinds of volumes that it is for, if it lists them
+     * @param content those of the checked content types that it may hold
      */
     record Storage(
             boolean isShared,
             boolean canReplicate,
             Optional<Set<String>> nodes,
-            Optional<Set<String>> content) {
+            Set<String> content) {
         static Storage of(Section section) {
             return new Storage(
                     StorageTypes.isShared(section),
                     List.of("zfspool", "btrfs").contains(section.type()),
                     section.property("nodes").map(SectionFile::items).map(Set::copyOf),
-                    section.property("content").map(SectionFile::items).map(Set::copyOf));
+                    Stream.of("vm-vol", "ct-vol", "backup")
+                            .filter(type -> StorageTypes.mayHold(section, type))
+                            .collect(Collectors.toSet()));
         }
 
         boolean isFor(String kind) {
-            return content.map(kinds -> kinds.contains(kind)).orElse(true);
+            return content.contains(kind);
         }
 
         boolean isOn(String node) {
@@ -134,14 +137,14 @@ record GuestContext(
                         .filter(
                                 group ->
                                         StorageTypes.isSet(group, "restricted")
-                                                && hasOneNode(group))
+                                                && hasOneNode(group, files))
                         .map(Section::id)
                         .collect(Collectors.toSet());
         Set<String> confined = new HashSet<>(); // such as vm:100
         for (Section rule : files.sections(RULES)) {
             if (StorageTypes.isSet(rule, "strict")
                     && !StorageTypes.isSet(rule, "disable")
-                    && hasOneNode(rule)) {
+                    && hasOneNode(rule, files)) {
                 confined.addAll(SectionFile.items(rule.property("resources").orElse("")));
             }
         }
@@ -153,8 +156,12 @@ record GuestContext(
                 .collect(Collectors.toSet());
     }
 
-    private static boolean hasOneNode(Section section) {
-        return SectionFile.items(section.property("nodes").orElse("")).size() == 1;
+    /** Whether a group or rule leaves one node. A negative rule lists the nodes to avoid. */
+    private static boolean hasOneNode(Section section, ConfigFiles files) {
+        List<String> nodes = SectionFile.items(section.property("nodes").orElse(""));
+        return section.has("affinity", "negative")
+                ? files.members().stream().filter(node -> !nodes.contains(node)).count() == 1
+                : nodes.size() == 1;
     }
 
     private static List<Member> witnesses(ConfigFiles files) {

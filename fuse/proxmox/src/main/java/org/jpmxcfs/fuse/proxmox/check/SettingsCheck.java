@@ -171,7 +171,9 @@ final class SettingsCheck {
     }
 
     private List<Section> withAffinity(String affinity) {
-        return files.sections(RULES).stream().filter(it -> it.has("affinity", affinity)).toList();
+        return files.sections(RULES).stream()
+                .filter(it -> it.type().equals("resource-affinity") && it.has("affinity", affinity))
+                .toList();
     }
 
     /** A guest that does not exist at all is a dangling reference already. */
