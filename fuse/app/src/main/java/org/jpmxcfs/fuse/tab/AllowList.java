@@ -204,7 +204,8 @@ final class AllowList {
         }
         return OBJECT_FILES.matcher(path).matches()
                 && (user.hasObjectPaths()
-                        ? file.objects().isEmpty() && user.auditsEverything()
+                        ? file.objects().stream().allMatch(it -> it.key().kind().isUnknown())
+                                && user.auditsEverything()
                         : user.auditsDatacenter());
     }
 

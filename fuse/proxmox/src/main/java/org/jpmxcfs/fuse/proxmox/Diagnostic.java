@@ -15,11 +15,18 @@ public record Diagnostic(int line, Kind kind, String message) {
     public enum Kind {
         IGNORED,
         MISSING_EMPTY_LINE,
-        DEFINED_TWICE
+        DEFINED_TWICE,
+        /** Only newer versions refuse it. */
+        OUTDATED
     }
 
     static Diagnostic ignored(int line, String reason) {
         return new Diagnostic(line, Kind.IGNORED, "Proxmox ignores it: " + reason);
+    }
+
+    static Diagnostic outdated(int line, String reason) {
+        return new Diagnostic(
+                line, Kind.OUTDATED, "it is invalid from Proxmox VE 9.3 on: " + reason);
     }
 
     static Diagnostic definedTwice(int line, String name) {

@@ -17,7 +17,7 @@ import org.jpmxcfs.fuse.proxmox.FirewallLine.Header;
 
 /**
  * A file of Proxmox's firewall, read as its services read it: what they ignore has no effect here.
- * They report that only to their own log.
+ * They report that only to their own log. Unknown sections, options and rules are skipped.
  */
 public final class FirewallFile {
     public static final String OF_CLUSTER = "firewall/cluster.fw";
@@ -27,6 +27,7 @@ public final class FirewallFile {
 
     private static final Pattern ZERO_PREFIX = Pattern.compile("/0+$");
     private static final Pattern SCOPE = Pattern.compile("^(dc|guest)/");
+    private static final Pattern ABOVE_A_MILLION = Pattern.compile("0*+(?!1000000$)\\d{7,}");
     private static final int GROUP_NAME_MAX = 18;
     private static final int SET_NAME_MAX = 64;
     static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]+");
@@ -110,6 +111,9 @@ public final class FirewallFile {
                         line.startsWith("[")
                                 ? "a section is named like [RULES], alone on its line"
                                 : add(section, name, line, number);
+            } else if (!FirewallLine.isKnown(header.get().type())) {
+                section = header.get().type();
+                fault = "";
             } else if (!level.sections.contains(header.get().type())) {
                 fault = "this file can have no such section"; // the one before it goes on
             } else {
@@ -168,11 +172,19 @@ public final class FirewallFile {
                             .orElse("an option has one value, and no comment behind it");
             case FirewallLine.ALIASES -> addAlias(parts, number);
             case FirewallLine.IPSET -> addMember(name, parts);
-            default -> addRule(name, parts, number);
+            case "rules", "group" -> addRule(name, parts, number);
+            default -> "";
         };
     }
 
     private String addOption(Field option, int number) {
+        if (FirewallLevel.isNew(option.name())) {
+            return "";
+        }
+        if (option.name().startsWith("protection_synflood_")
+                && ABOVE_A_MILLION.matcher(option.value()).matches()) {
+            diagnostics.accept(Diagnostic.outdated(number, option.name() + " ends at 1000000"));
+        }
         String fault = level.faultOf(option.name(), option.value());
         if (fault.isEmpty() && options.put(option.name(), option.value()) != null) {
             diagnostics.accept(Diagnostic.definedTwice(number, option.name()));
@@ -210,7 +222,13 @@ public final class FirewallFile {
 
     /** Adds a rule to a group, or to the rules of the file if the name is empty. */
     private String addRule(String group, FirewallLine line, int number) {
+        if (FirewallRule.isNew(line.content())) {
+            return "";
+        }
         FirewallRule rule = FirewallRule.parse(line.content(), this, !group.isEmpty());
+        if (rule.isInEffect() && RuleCheck.hasPaddedIcmpType(rule.conditions())) {
+            diagnostics.accept(Diagnostic.outdated(number, "a type of ICMP has no leading zero"));
+        }
         if (rule.fault().isEmpty() && group.isEmpty()) {
             rules.put(number, rule);
         } else if (rule.fault().isEmpty()) {

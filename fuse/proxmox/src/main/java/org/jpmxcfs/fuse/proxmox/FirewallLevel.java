@@ -115,6 +115,11 @@ public enum FirewallLevel {
                 : Optional.empty();
     }
 
+    /** Whether an option may be one of a newer Proxmox. */
+    static boolean isNew(String option) {
+        return Stream.of(values()).allMatch(level -> Typos.isNew(option, level.options.keySet()));
+    }
+
     /** Why Proxmox ignores an option; the empty text if it does not. */
     String faultOf(String option, String value) {
         Value form = options.get(option);

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,15 +21,18 @@ public record FirewallLine(String content, String comment) {
             Pattern.compile(
                     "\\[(?:(options|aliases|rules)\\]|(ipset|group)\\s+(\\S+)\\]\\s*(?:#.*)?)",
                     Pattern.DOTALL);
-    private static final Pattern OPTION = Pattern.compile("(\\w++):\\s*+(\\S*+)\\s*");
+    private static final Pattern NEW_HEADER =
+            Pattern.compile("\\[([\\w-]++)(?:\\s++([^\\]#]++))?\\]\\s*(?:#.*)?", Pattern.DOTALL);
+    private static final Pattern OPTION =
+            Pattern.compile("([\\w-]++):\\s*+((?:\\s*+[^\\s#]++)*+)\\s*");
     private static final Pattern ALIAS = Pattern.compile("(\\S++)\\s(.*)", Pattern.DOTALL);
     private static final Pattern SINGLE_HOST =
             Pattern.compile("([\\d.]++)/32|([\\da-fA-F]*+:[\\da-fA-F:.]*+)/128");
 
     /**
-     * The header of a section, in lower case.
+     * The header of a section; in lower case, unless its type is unknown.
      *
-     * @param name that of an IP set or a group; empty for other sections
+     * @param name such as that of an IP set or a group; empty if it has none
      */
     public record Header(String type, String name) {
         /** Such as {@code rules} or {@code ipset admins}. */
@@ -51,12 +55,23 @@ public record FirewallLine(String content, String comment) {
         }
         Matcher header = HEADER.matcher(line.toLowerCase(Locale.ROOT));
         if (!header.matches()) {
-            return Optional.empty();
+            return Optional.of(NEW_HEADER.matcher(line))
+                    .filter(
+                            it ->
+                                    it.matches()
+                                            && Typos.isNew(
+                                                    it.group(1), FirewallLevel.CLUSTER.sections))
+                    .map(it -> new Header(it.group(1), Objects.toString(it.group(2), "")));
         }
         return Optional.of(
                 header.group(1) == null
                         ? new Header(header.group(2), header.group(3))
                         : new Header(header.group(1), ""));
+    }
+
+    /** Whether a section, as {@link Header#section} has it, is of a type that is known here. */
+    public static boolean isKnown(String section) {
+        return FirewallLevel.CLUSTER.sections.contains(section.split(" ", 2)[0]);
     }
 
     /** The option in a line, with its name in lower case. */
@@ -97,6 +112,9 @@ public record FirewallLine(String content, String comment) {
      * @param name that of an option
      */
     public static String canonical(String section, String name, String value) {
+        if (!isKnown(section)) {
+            return value;
+        }
         if (section.equals(OPTIONS)) {
             if (name.startsWith("policy_")) {
                 return value.toUpperCase(Locale.ROOT);

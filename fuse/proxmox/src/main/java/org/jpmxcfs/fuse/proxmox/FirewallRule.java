@@ -42,6 +42,27 @@ record FirewallRule(
     private static final List<String> ORDER =
             List.of("i", "source", "dest", "proto", "dport", "sport", "log", "icmp-type");
 
+    private static final Pattern CONDITION_NAME = Pattern.compile("\\s--?([\\w-]++)");
+
+    /** The first words of rules, and those that people take from other firewalls. */
+    private static final List<String> KIND_WORDS =
+            SectionFile.items("in out forward group input output accept allow deny drop reject");
+
+    /** The same for the names of conditions. */
+    private static final List<String> CONDITION_WORDS =
+            SectionFile.items(String.join(" ", ORDER) + " p destination dst iface protocol src");
+
+    /** Whether a line has a kind or a condition that may be one of a newer Proxmox. */
+    static boolean isNew(String line) {
+        Matcher rule = LINE.matcher(line);
+        return rule.matches()
+                && (Typos.isNew(rule.group(2), KIND_WORDS)
+                        || CONDITION_NAME
+                                .matcher(line)
+                                .results()
+                                .anyMatch(name -> Typos.isNew(name.group(1), CONDITION_WORDS)));
+    }
+
     /** Reads a line without its comment, and checks it against the names that a file knows. */
     static FirewallRule parse(String line, FirewallFile names, boolean isInGroup) {
         FirewallRule rule = read(line);

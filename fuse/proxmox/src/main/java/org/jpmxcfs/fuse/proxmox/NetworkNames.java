@@ -104,6 +104,10 @@ final class NetworkNames {
                 .map(Macro::conditions);
     }
 
+    static boolean isNewMacro(String name) {
+        return Typos.isNew(name, MACROS.keySet());
+    }
+
     /** The name of a macro with Proxmox's capitals; an unknown one stays as it is. */
     static String macroName(String name) {
         Macro macro = MACROS.get(name.toLowerCase(Locale.ROOT));

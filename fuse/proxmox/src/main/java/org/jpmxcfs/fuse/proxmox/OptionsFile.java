@@ -17,10 +17,10 @@ import org.jpmxcfs.log.model.Names;
 public enum OptionsFile {
     /** The file of a guest, which has sections for its snapshots and its pending changes. */
     GUEST(
-            "(lxc\\.[a-z0-9_.-]++(?=:|\\s*=)|[a-z][a-z_-]*+\\d*+(?=:))(?::|\\s*=)",
+            "(lxc\\.[a-z0-9_.-]++(?=:|\\s*=)|[a-z][a-z0-9_.-]*+(?=:))(?::|\\s*=)",
             "a setting is written 'name: value', in lower case"),
     /** The file of the datacenter or of a node, whose lines may be indented. */
-    HOST("\\s*+([\\w-]++):", "a setting is written 'name: value'");
+    HOST("\\s*+([\\w.-]++):", "a setting is written 'name: value'");
 
     /** Begins the names of a container's raw settings, which may be there several times. */
     public static final String RAW_PREFIX = "lxc.";
@@ -44,7 +44,7 @@ public enum OptionsFile {
 
     /** The name of the section that a line begins. */
     public Optional<String> headerIn(String line) {
-        return this == GUEST && line.startsWith("[")
+        return line.startsWith("[")
                 ? Optional.of(HEADER.matcher(line))
                         .filter(Matcher::matches)
                         .map(header -> header.group(1))

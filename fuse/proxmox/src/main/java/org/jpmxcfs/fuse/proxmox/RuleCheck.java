@@ -29,6 +29,7 @@ final class RuleCheck {
             Set.of("tcp", "6", "udp", "17", "udplite", "136", "dccp", "33", "sctp", "132");
     private static final Set<String> ICMPV6 = Set.of("icmpv6", "ipv6-icmp");
     private static final BigInteger PORT_MAX = BigInteger.valueOf(65_535);
+    private static final int ICMP_TYPE_MAX = 255;
     private static final int PORTS_MAX = 15;
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
@@ -127,12 +128,20 @@ final class RuleCheck {
         if (list == null) {
             return "";
         }
-        boolean mayBeTypes = isIcmp() && condition.equals("dport");
-        if (!WITH_PORTS.contains(protocol) && !mayBeTypes) {
+        if (isIcmp() && condition.equals("dport")) {
+            // Before 9.3, Proxmox reads any list of ports here, and fails when it applies the rule.
+            boolean isType =
+                    list.matches("\\d{1,9}")
+                            ? Integer.parseInt(list) <= ICMP_TYPE_MAX
+                            : icmpTypes().contains(list);
+            return isType
+                    ? ""
+                    : "with %s, -dport is one type, and not '%s'".formatted(protocol, list);
+        }
+        if (!WITH_PORTS.contains(protocol)) {
             return "ports need a protocol that has them, such as -p tcp";
         }
         int count = 0;
-        boolean hasTypes = false;
         for (String item : list.split(",", -1)) {
             Matcher ports = PORTS.matcher(item);
             if (ports.matches()) {
@@ -142,10 +151,6 @@ final class RuleCheck {
                     return "'%s' is no port, or no ascending range, up to 65535".formatted(item);
                 }
                 count += ports.group(2) == null ? 1 : 2;
-            } else if (mayBeTypes
-                    && (NetworkNames.ICMP_TYPES.contains(item)
-                            || NetworkNames.ICMPV6_TYPES.contains(item))) {
-                hasTypes = true;
             } else if (item.isEmpty()) {
                 return "'%s' has a comma too many".formatted(list);
             } else if (item.matches("\\d+-\\d+")) {
@@ -153,9 +158,6 @@ final class RuleCheck {
             } else if (!NetworkNames.isService(item)) {
                 return "'%s' is neither a port nor a service in /etc/services".formatted(item);
             }
-        }
-        if (hasTypes && count > 0) {
-            return "it mixes types of ICMP and ports";
         }
         return count > PORTS_MAX ? "it has more than %d ports".formatted(PORTS_MAX) : "";
     }
@@ -168,9 +170,17 @@ final class RuleCheck {
         if (!isIcmp() || conditions.containsKey("dport")) {
             return "-icmp-type needs -p icmp or -p icmpv6, and no -dport";
         }
-        Set<String> types =
-                ICMPV6.contains(protocol) ? NetworkNames.ICMPV6_TYPES : NetworkNames.ICMP_TYPES;
-        return types.contains(type) ? "" : "%s has no type '%s'".formatted(protocol, type);
+        return icmpTypes().contains(type) ? "" : "%s has no type '%s'".formatted(protocol, type);
+    }
+
+    private Set<String> icmpTypes() {
+        return ICMPV6.contains(protocol) ? NetworkNames.ICMPV6_TYPES : NetworkNames.ICMP_TYPES;
+    }
+
+    /** Whether a valid rule has a type of ICMP such as {@code 03}. */
+    static boolean hasPaddedIcmpType(Map<String, String> conditions) {
+        return conditions.getOrDefault("proto", "").contains("icmp")
+                && conditions.getOrDefault("dport", "").matches("0\\d+");
     }
 
     private String ofAddresses(String condition) {
@@ -212,7 +222,7 @@ final class RuleCheck {
         String name = action.substring(0, action.lastIndexOf('('));
         Optional<Map<String, String>> macro = NetworkNames.macro(name);
         if (macro.isEmpty()) {
-            return "there is no macro " + name;
+            return NetworkNames.isNewMacro(name) ? "" : "there is no macro " + name;
         }
         for (Map.Entry<String, String> fixed : macro.get().entrySet()) {
             String given = conditions.getOrDefault(fixed.getKey(), fixed.getValue());

@@ -185,13 +185,15 @@ public final class SectionFile {
         return line.endsWith("\n") ? line : line + "\n";
     }
 
-    /**
-     * The type, in lower case, and the id of the section that a line begins. Headers have no type
-     * in the files of mappings, and must have one in all others.
-     */
+    /** Headers have no type in the files of mappings, and must have one in all others. */
+    public static boolean hasTypes(String path) {
+        return !path.startsWith("mapping/");
+    }
+
+    /** The type, in lower case, and the id of the section that a line begins. */
     public static Optional<Field> headerIn(String path, String line) {
         Matcher header = HEADER.matcher(line);
-        if (!header.matches() || (header.group(1) == null) != path.startsWith("mapping/")) {
+        if (!header.matches() || (header.group(1) == null) == hasTypes(path)) {
             return Optional.empty();
         }
         String type = header.group(1) == null ? "" : header.group(1).toLowerCase(Locale.ROOT);

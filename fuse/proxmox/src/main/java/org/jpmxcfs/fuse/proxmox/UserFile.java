@@ -130,6 +130,15 @@ public final class UserFile {
         return split(line).filter(entry -> entry.fault().isEmpty());
     }
 
+    /** The type and the rest of a line whose type may be one of a newer Proxmox. */
+    public static Optional<Field> newLineIn(String line) {
+        int end = endOfField(line, 0);
+        String type = line.substring(0, end).strip();
+        return end < line.length() && Typos.isNew(type, TYPES.keySet())
+                ? Optional.of(Field.stripped(type, line, end + 1, line.length()))
+                : Optional.empty();
+    }
+
     private static Optional<Entry> split(String line) {
         int end = endOfField(line, 0);
         EntryType type = TYPES.get(line.substring(0, end).strip());
@@ -171,7 +180,7 @@ public final class UserFile {
         int number = 0;
         for (String line : text.split("\n", -1)) {
             number++;
-            if (line.isBlank() || line.strip().startsWith("#")) {
+            if (line.isBlank() || line.strip().startsWith("#") || newLineIn(line).isPresent()) {
                 continue;
             }
             Optional<Entry> entry = split(line);

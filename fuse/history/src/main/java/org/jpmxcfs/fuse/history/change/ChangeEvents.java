@@ -88,6 +88,9 @@ final class ChangeEvents {
         if (key.kind().isFirewall()) {
             return FirewallEvents.of(change.head(), sections);
         }
+        if (key.isImplicit()) {
+            return sections.stream().map(ChangeEvents::ofSection).toList();
+        }
         ObjectChange own = sections.get(0);
         return List.of(
                 switch (own.effect()) {
@@ -97,6 +100,14 @@ final class ChangeEvents {
                     case REMOVED -> new Event.Removed();
                     case CHANGED -> new Event.Edited(own);
                 });
+    }
+
+    static Event ofSection(ObjectChange section) {
+        return switch (section.effect()) {
+            case ADDED -> new Event.SectionCreated(section);
+            case REMOVED -> new Event.SectionRemoved(section);
+            case CHANGED -> new Event.Edited(section);
+        };
     }
 
     /**

@@ -28,13 +28,8 @@ final class FirewallEvents {
         List<Event> events = new ArrayList<>(renamedSection(rest, isOneRequest));
         for (ObjectChange section : rest) {
             events.addAll(
-                    switch (section.effect()) {
-                        case ADDED -> List.of(new Event.SectionCreated(section));
-                        case REMOVED -> List.of(new Event.SectionRemoved(section));
-                        case CHANGED ->
-                                renamedAlias(section, isOneRequest)
-                                        .orElse(List.of(new Event.Edited(section)));
-                    });
+                    renamedAlias(section, isOneRequest)
+                            .orElse(List.of(ChangeEvents.ofSection(section))));
         }
         return events;
     }
@@ -54,7 +49,9 @@ final class FirewallEvents {
                 ObjectChange.between(
                         version(key, removed.get(), SettingChange::before),
                         version(key, added.get(), SettingChange::after));
-        if (!from[0].equals(to[0]) || !(edits.isEmpty() || isOneRequest)) {
+        if (key.isUnknownSection()
+                || !from[0].equals(to[0])
+                || !(edits.isEmpty() || isOneRequest)) {
             return List.of();
         }
         sections.removeAll(List.of(removed.get(), added.get()));

@@ -215,6 +215,8 @@ final class GuestEvents {
                 (name, section) -> {
                     if (name.equals("special:cloudinit") && isAlone) {
                         events.add(new Event.CloudInitRegenerated());
+                    } else if (section.key().isUnknownSection()) {
+                        events.add(ChangeEvents.ofSection(section));
                     } else if (name.startsWith("special:")) {
                         events.add(new Event.Bookkeeping(section));
                     }

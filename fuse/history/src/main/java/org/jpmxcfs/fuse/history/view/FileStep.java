@@ -46,7 +46,7 @@ record FileStep(
 
     /** Whether the view reads the content of a file. */
     static boolean isRead(String path) {
-        return ObjectFile.hasObjects(path) || EntryFile.at(path).isPresent();
+        return ObjectFile.mayHaveObjects(path) || EntryFile.at(path).isPresent();
     }
 
     /** Whether the view reads such a file, and cannot read one of these versions. */
@@ -56,7 +56,8 @@ record FileStep(
 
     /** Whether something changed that is no setting. */
     boolean hasOtherLines() {
-        if (before.file().isEmpty() || after.file().isEmpty()) {
+        // In an unknown file, order and spelling may count too.
+        if (before.file().isEmpty() || after.file().isEmpty() || !ObjectFile.hasObjects(path)) {
             return !isUnchanged;
         }
         return !before.file().get().otherLines().equals(after.file().get().otherLines());

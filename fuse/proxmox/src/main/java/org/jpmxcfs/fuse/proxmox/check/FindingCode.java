@@ -26,6 +26,7 @@ public enum FindingCode {
     WITNESS_IS_GUEST("witness-is-guest", Weight.WRONG),
     MEMBER_WITHOUT_DIRECTORY("member-without-directory", Weight.HINT),
     PERMISSION_WITHOUT_GUEST("permission-without-guest", Weight.HINT),
+    OUTDATED_FIREWALL_LINE("outdated-firewall-line", Weight.HINT),
     NO_BACKUP("no-backup", Weight.HINT),
     NOT_CHECKED("not-checked", Weight.HINT);
 

@@ -82,6 +82,7 @@ final class SyntaxCheck {
                                     ? FindingCode.IGNORED_FIREWALL_LINE
                                     : FindingCode.IGNORED_LINE;
                     case MISSING_EMPTY_LINE -> FindingCode.MISSING_EMPTY_LINE;
+                    case OUTDATED -> FindingCode.OUTDATED_FIREWALL_LINE;
                     case DEFINED_TWICE -> FindingCode.DEFINED_TWICE;
                 };
         list.add(path, code, () -> faultOf(diagnostic, code));

@@ -1,9 +1,11 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +31,7 @@ final class AccessForm implements FileForm {
                     EntryType.ROLE, ObjectKind.ROLE,
                     EntryType.ACL, ObjectKind.PERMISSION);
 
+    private static final ObjectKey NEW_LINES = new ObjectKey(ObjectKind.ACCESS, "");
     private static final Set<String> ESCAPED = Set.of("firstname", "lastname", "comment");
     private static final int GRANTS_PER_LINE_MAX = 10_000;
 
@@ -36,10 +39,15 @@ final class AccessForm implements FileForm {
     public Found read(List<String> lines) {
         Found found = new Found();
         long grantCount = 0;
+        Map<String, StringJoiner> newLines = new LinkedHashMap<>(); // by type
         for (String text : lines) {
             Optional<Entry> entry = UserFile.entryIn(text);
             if (entry.isEmpty()) {
-                if (!text.isBlank()) {
+                Optional<Field> line = UserFile.newLineIn(text);
+                if (line.isPresent()) {
+                    newLines.computeIfAbsent(line.get().name(), type -> new StringJoiner("\n"))
+                            .add(Names.toText(line.get().value()));
+                } else if (!text.isBlank()) {
                     found.otherLines.add(text);
                 }
             } else if (entry.get().type() != EntryType.ACL) {
@@ -54,6 +62,7 @@ final class AccessForm implements FileForm {
                 grants.addTo(found);
             }
         }
+        newLines.forEach((type, all) -> found.define(NEW_LINES).put(type, all.toString()));
         return found;
     }
 
@@ -149,6 +158,10 @@ final class AccessForm implements FileForm {
             ObjectKey key,
             String setting,
             Optional<String> value) {
+        if (key.equals(NEW_LINES)) {
+            setNewLines(lines, setting, value);
+            return;
+        }
         EntryType type = typeOf(key);
         if (type == EntryType.ACL) {
             setRole(lines, key, setting, value);
@@ -161,6 +174,19 @@ final class AccessForm implements FileForm {
         String text = value.orElse("");
         String written = ESCAPED.contains(setting) ? Escapes.encode(text) : Names.ofText(text);
         lines.set(place, UserFile.entryIn(lines.get(place)).orElseThrow().with(setting, written));
+    }
+
+    /**
+     * They stand below the definitions that they may name, and above the grants that may name them.
+     */
+    private static void setNewLines(List<String> lines, String type, Optional<String> value) {
+        lines.removeIf(
+                line -> UserFile.newLineIn(line).filter(it -> it.name().equals(type)).isPresent());
+        lines.addAll(
+                endOf(EntryType.ROLE, lines),
+                ValueForm.LINES.itemsOf(value).stream()
+                        .map(rest -> Names.ofText(type + ":" + rest))
+                        .toList());
     }
 
     private static void setRole(
@@ -181,9 +207,8 @@ final class AccessForm implements FileForm {
             }
         }
         if (value.isPresent()) {
-            insert(
-                    lines,
-                    EntryType.ACL,
+            lines.add(
+                    endOf(EntryType.ACL, lines),
                     new Grants(value.get(), path, List.of(user), List.of(role)).line());
         }
     }
@@ -191,11 +216,11 @@ final class AccessForm implements FileForm {
     @Override
     public void add(List<String> lines, ConfigObject object) {
         EntryType type = typeOf(object.key());
-        insert(lines, type, type.line(Names.ofText(object.key().name())));
+        lines.add(endOf(type, lines), type.line(Names.ofText(object.key().name())));
     }
 
     /** Proxmox ignores a line that names a user, group or role which is defined below it. */
-    private static void insert(List<String> lines, EntryType type, String text) {
+    private static int endOf(EntryType type, List<String> lines) {
         int place = lines.size();
         while (place > 0
                 && UserFile.entryIn(lines.get(place - 1))
@@ -203,7 +228,7 @@ final class AccessForm implements FileForm {
                         .isEmpty()) {
             place--;
         }
-        lines.add(place, text);
+        return place;
     }
 
     @Override

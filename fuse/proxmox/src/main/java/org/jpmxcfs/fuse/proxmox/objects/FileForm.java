@@ -22,12 +22,12 @@ interface FileForm {
     final class Found {
         final Map<ObjectKey, Map<String, String>> objects = new LinkedHashMap<>();
         final List<String> otherLines = new ArrayList<>();
-        boolean hasDuplicate;
+        boolean isOnlyLines; // it defines an object twice, or lacks the form
         boolean isTooLarge;
 
         /** Notes the definition of an object, and returns its settings to be filled. */
         Map<String, String> define(ObjectKey key) {
-            hasDuplicate |= objects.containsKey(key) && !key.isImplicit();
+            isOnlyLines |= objects.containsKey(key) && !key.isImplicit();
             isTooLarge |= objects.size() >= OBJECTS_MAX && !objects.containsKey(key);
             return isTooLarge
                     ? new LinkedHashMap<>()

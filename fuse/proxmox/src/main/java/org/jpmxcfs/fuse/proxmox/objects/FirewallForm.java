@@ -10,11 +10,13 @@ import org.jpmxcfs.log.model.Names;
 
 /**
  * A {@link FirewallFile}. Each option and each alias is a setting. All rules of a section are one
- * setting, because their order matters. The members of an IP set are one, too.
+ * setting, because their order matters. So are the members of an IP set, and the lines of an
+ * unknown section.
  */
 final class FirewallForm extends BlockForm {
     static final String RULES = "rules";
     static final String MEMBERS = "members";
+    static final String LINES = "lines";
     static final String COMMENT = "comment";
 
     private final ObjectKey firewall;
@@ -46,7 +48,7 @@ final class FirewallForm extends BlockForm {
         String header =
                 object.key().isImplicit()
                         ? section.toUpperCase(Locale.ROOT)
-                        : section.replaceFirst("^ipset", "IPSET");
+                        : section.replaceFirst("^ipset ", "IPSET ");
         return Names.ofText("[" + header + "]")
                 + object.setting(COMMENT).map(text -> " # " + Names.ofText(text)).orElse("");
     }
@@ -61,6 +63,9 @@ final class FirewallForm extends BlockForm {
         String text = Names.toText(line.strip());
         if (text.startsWith("#") || text.startsWith("[")) {
             return Optional.empty();
+        }
+        if (!FirewallLine.isKnown(key.section())) {
+            return Optional.of(new Setting(LINES, text));
         }
         String list = key.section().startsWith(FirewallLine.IPSET) ? MEMBERS : RULES;
         Optional<Field> field =

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.materializer.views.GuestType;
 
@@ -44,7 +45,7 @@ public final class ObjectFile {
                     }
                 });
         otherLines = found.otherLines;
-        isOnlyLines = found.hasDuplicate || found.isTooLarge;
+        isOnlyLines = found.isOnlyLines || found.isTooLarge;
     }
 
     /**
@@ -73,8 +74,13 @@ public final class ObjectFile {
                 && text.chars().filter(c -> c == '\n').count() > FileForm.SETTINGS_MAX;
     }
 
-    /** Whether the file at a path is of a kind that has objects. */
+    /** Whether the file at a path is of a known kind that has objects. */
     public static boolean hasObjects(String path) {
+        return knownFormOf(path).isPresent();
+    }
+
+    /** The same, or whether it is an unknown file that has objects if it consists of sections. */
+    public static boolean mayHaveObjects(String path) {
         return formOf(path).isPresent();
     }
 
@@ -85,6 +91,13 @@ public final class ObjectFile {
     }
 
     private static Optional<FileForm> formOf(String path) {
+        Optional<FileForm> known = knownFormOf(path);
+        return known.isEmpty() && path.endsWith(".cfg") && !TreePaths.isSecret(path)
+                ? Optional.of(new SectionForm(path, ObjectKind.SECTION))
+                : known;
+    }
+
+    private static Optional<FileForm> knownFormOf(String path) {
         GuestPath guest = GuestPath.parse(path);
         if (guest != null) {
             return Optional.of(new OptionsForm(keyOf(guest)));

@@ -1,8 +1,10 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.FirewallLine;
 
 /**
  * Names an object, or one section of it.
@@ -10,7 +12,8 @@ import java.util.regex.Pattern;
  * @param name the id of a guest, storage or user; empty for the datacenter and its firewall
  * @param section empty for the object itself. A guest also has {@link #PENDING}, {@code
  *     special:NAME} and {@code snapshot NAME}. A firewall has only sections: {@code options},
- *     {@code rules}, {@code aliases}, {@code ipset NAME} and {@code group NAME}.
+ *     {@code rules}, {@code aliases}, {@code ipset NAME} and {@code group NAME}. An unknown section
+ *     has the text of its header.
  */
 public record ObjectKey(ObjectKind kind, String name, String section) {
     /** The section with the changes that wait for a restart of the guest. */
@@ -19,6 +22,7 @@ public record ObjectKey(ObjectKind kind, String name, String section) {
     /** Begins the name of the section of a snapshot. */
     public static final String SNAPSHOT = "snapshot ";
 
+    private static final Set<String> SPECIAL = Set.of("special:cloudinit", "special:fleecing");
     private static final Pattern OF_GUEST =
             Pattern.compile("(?:/vms/)?([1-9]\\d{0,9})(?:-\\d+| \\S+)?");
 
@@ -34,11 +38,22 @@ public record ObjectKey(ObjectKind kind, String name, String section) {
         return section.startsWith(SNAPSHOT);
     }
 
+    /** Whether it is a section of a kind that only a newer Proxmox has. */
+    public boolean isUnknownSection() {
+        if (kind.isGuest()) {
+            return section.contains(":") && !SPECIAL.contains(section);
+        }
+        return !section.isEmpty() && !(kind.isFirewall() && FirewallLine.isKnown(section));
+    }
+
     /**
      * Whether nobody creates or removes it: it is there exactly while it has a setting. Such are
      * the datacenter, a permission, and the pending changes of a guest.
      */
     public boolean isImplicit() {
+        if (isUnknownSection()) {
+            return false;
+        }
         if (kind.isGuest()) {
             return !section.isEmpty() && !isSnapshot();
         }
@@ -47,6 +62,7 @@ public record ObjectKey(ObjectKind kind, String name, String section) {
         }
         return kind == ObjectKind.DATACENTER
                 || kind == ObjectKind.NODE
+                || kind == ObjectKind.ACCESS
                 || kind == ObjectKind.PERMISSION;
     }
 

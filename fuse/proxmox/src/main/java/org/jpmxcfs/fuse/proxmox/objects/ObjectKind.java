@@ -20,6 +20,8 @@ public enum ObjectKind {
     ROLE("role"),
     /** Named {@code PATH USER}; has a setting for each role that the user has on the path. */
     PERMISSION("permission"),
+    /** The lines of unknown types in {@code user.cfg}, with a setting for each type. */
+    ACCESS("access"),
     STORAGE("storage", "storage.cfg"),
     MULTIPATH("multipath", "multipath.cfg"),
     JOB("job", "jobs.cfg"),
@@ -41,6 +43,8 @@ public enum ObjectKind {
     USB_MAPPING("usb-mapping", "mapping/usb.cfg"),
     DIRECTORY_MAPPING("dir-mapping", "mapping/directory.cfg"),
     CPU_MODEL("cpu-model", "virtual-guest/cpu-models.conf"),
+    /** A section of an unknown file, named {@code PATH ID}. */
+    SECTION("section"),
     /** A file that has no objects. Its name is its path. */
     FILE("file");
 
@@ -67,6 +71,11 @@ public enum ObjectKind {
 
     public boolean isGuest() {
         return this == VM || this == CONTAINER;
+    }
+
+    /** Whether it stands for what only a newer Proxmox knows. */
+    public boolean isUnknown() {
+        return this == ACCESS || this == SECTION;
     }
 
     public boolean isFirewall() {

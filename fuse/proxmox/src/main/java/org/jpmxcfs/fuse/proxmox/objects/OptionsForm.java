@@ -8,7 +8,6 @@ import org.jpmxcfs.log.model.Names;
 
 /** An {@link OptionsFile}: a guest with its sections, a node or the datacenter. */
 final class OptionsForm extends BlockForm {
-    private static final String SPECIAL = "special:";
     private static final String ENVIRONMENT = "lxc.environment";
 
     private final ObjectKey object;
@@ -30,8 +29,9 @@ final class OptionsForm extends BlockForm {
     }
 
     private ConfigObject sectionNamed(String name) {
-        String section = name.startsWith(SPECIAL) ? name : ObjectKey.SNAPSHOT + name;
-        boolean isPending = name.equalsIgnoreCase(pendingHeader());
+        boolean isGuest = object.kind().isGuest();
+        String section = isGuest && !name.contains(":") ? ObjectKey.SNAPSHOT + name : name;
+        boolean isPending = isGuest && name.equalsIgnoreCase(pendingHeader());
         ObjectKey key = object.withSection(isPending ? ObjectKey.PENDING : section);
         return new ConfigObject(key, Map.of());
     }
@@ -39,6 +39,9 @@ final class OptionsForm extends BlockForm {
     @Override
     String writeHeader(ConfigObject part) {
         ObjectKey key = part.key();
+        if (key.isUnknownSection()) {
+            return "[" + Names.ofText(key.section()) + "]";
+        }
         String name = key.section().substring(key.isSnapshot() ? ObjectKey.SNAPSHOT.length() : 0);
         boolean isPending = key.section().equals(ObjectKey.PENDING);
         return "[" + (isPending ? pendingHeader() : Names.ofText(name)) + "]";

@@ -2,8 +2,10 @@ package org.jpmxcfs.fuse.proxmox.objects;
 
 import static org.jpmxcfs.fuse.proxmox.SectionFile.BYTE_ORDER_MARK;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.log.model.Names;
 
@@ -11,10 +13,28 @@ import org.jpmxcfs.log.model.Names;
 final class SectionForm extends BlockForm {
     private final String path;
     private final ObjectKind kind;
+    private final String prefix; // of the names of its objects
 
     SectionForm(String path, ObjectKind kind) {
         this.path = path;
         this.kind = kind;
+        this.prefix = kind == ObjectKind.SECTION ? Names.toText(path) + " " : "";
+    }
+
+    /** An unknown file has objects only if it plainly consists of sections with properties. */
+    @Override
+    public Found read(List<String> lines) {
+        Found found = super.read(lines);
+        found.isOnlyLines |= kind == ObjectKind.SECTION && !isPlain(found);
+        return found;
+    }
+
+    private static boolean isPlain(Found found) {
+        return found.otherLines.stream().allMatch(line -> line.strip().startsWith("#"))
+                && (found.objects.isEmpty()
+                        || found.objects.values().stream()
+                                .anyMatch(
+                                        it -> !Set.of(ConfigObject.TYPE).containsAll(it.keySet())));
     }
 
     @Override
@@ -29,7 +49,7 @@ final class SectionForm extends BlockForm {
                 .map(
                         header ->
                                 new ConfigObject(
-                                        new ObjectKey(kind, Names.toText(header.value())),
+                                        new ObjectKey(kind, prefix + Names.toText(header.value())),
                                         header.name().isEmpty()
                                                 ? Map.of()
                                                 : Map.of(ConfigObject.TYPE, header.name())));
@@ -37,13 +57,17 @@ final class SectionForm extends BlockForm {
 
     @Override
     String writeHeader(ConfigObject object) {
-        String type = object.setting(ConfigObject.TYPE).map(name -> name + ": ").orElse("");
-        return Names.ofText(type + object.key().name());
+        String type =
+                object.setting(ConfigObject.TYPE)
+                        .filter(name -> SectionFile.hasTypes(path))
+                        .map(name -> name + ": ")
+                        .orElse("");
+        return Names.ofText(type + object.key().name().substring(prefix.length()));
     }
 
     @Override
     boolean isInHeader(ObjectKey key, String setting) {
-        return setting.equals(ConfigObject.TYPE);
+        return setting.equals(ConfigObject.TYPE) && SectionFile.hasTypes(path);
     }
 
     @Override

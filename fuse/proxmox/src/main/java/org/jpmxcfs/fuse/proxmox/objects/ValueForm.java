@@ -52,10 +52,13 @@ public enum ValueForm {
     public static ValueForm of(ObjectKind kind, String setting) {
         if (kind.isFirewall()) {
             return switch (setting) {
-                case FirewallForm.RULES -> LINES;
+                case FirewallForm.RULES, FirewallForm.LINES -> LINES;
                 case FirewallForm.MEMBERS -> LINE_SET;
                 default -> TEXT;
             };
+        }
+        if (kind == ObjectKind.ACCESS) {
+            return LINES;
         }
         if (setting.equals("tags") || setting.equals("registered-tags")) {
             return TAGS;

@@ -638,4 +638,105 @@ class ConfigCheckTest {
     private static String after(FileEdit edit, Path tree) throws IOException {
         return new String(edit.merge().of(new MountedFiles(tree).read(edit.path())));
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "images; 0; 1",
+                "vm-vol; 0; 1",
+                "ct-vol,vm-vol; 0; 0",
+                "rootdir,vm-state; 1; 0",
+                "iso; 1; 1",
+                "image,rotodir; 1; 1",
+                "iso,all-volumes; 0; 0"
+            })
+    void shouldKnowWhichContentTypesAllowDisks(String content, int ofVm, int ofContainer) {
+        String storage = "nvmeof: san\n\tcontent " + content + "\n";
+        Map<String, String> vm = Map.of("storage.cfg", storage, GUEST, "scsi0: san:nvme-1\n");
+        Map<String, String> container =
+                Map.of("storage.cfg", storage, "nodes/a/lxc/100.conf", "rootfs: san:nvme-1\n");
+
+        assertEquals(ofVm, found(FindingCode.STORAGE_WITHOUT_DISKS, vm).size());
+        assertEquals(ofContainer, found(FindingCode.STORAGE_WITHOUT_DISKS, container).size());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "dir; positive; a; 0",
+                "dir; negative; c; 1",
+                "dir; negative; b,c; 0",
+                "nvmeof; negative; c; 0"
+            })
+    void shouldExpectAGuestToMoveUnlessARuleLeavesOneNode(
+            String type, String affinity, String nodes, int count) {
+        String node = "  node {\n    name: %s\n    nodeid: %d\n  }\n";
+        Map<String, String> files =
+                Map.of(
+                        CorosyncConf.PATH,
+                        "nodelist {\n"
+                                + node.formatted("a", 1)
+                                + node.formatted("b", 2)
+                                + node.formatted("c", 3)
+                                + "}\n",
+                        "storage.cfg",
+                        type + ": disks\n\tcontent vm-vol\n",
+                        GUEST,
+                        "scsi0: disks:vm-100-disk-0\n",
+                        "ha/resources.cfg",
+                        "vm: 100\n",
+                        "ha/rules.cfg",
+                        "node-affinity: r\n\taffinity %s\n\tnodes %s\n\tresources vm:100\n\tstrict 1\n"
+                                .formatted(affinity, nodes));
+
+        assertEquals(count, found(FindingCode.HA_LOCAL_DISK, files).size());
+    }
+
+    @Test
+    void shouldNotTakeANegativeNodeRuleForOneThatKeepsGuestsApart() {
+        String rules =
+                "resource-affinity: together\n\taffinity positive\n\tresources vm:100,vm:101\n\n"
+                        + "%s-affinity: away\n\taffinity negative\n\tresources vm:100,vm:101\n";
+        FindingCode code = FindingCode.CONFLICTING_SETTINGS;
+
+        assertEquals(List.of(), found(code, Map.of("ha/rules.cfg", rules.formatted("node"))));
+        assertEquals(1, found(code, Map.of("ha/rules.cfg", rules.formatted("resource"))).size());
+    }
+
+    @Test
+    void shouldHintAtFirewallLinesThatOnlyANewerProxmoxRefuses() {
+        String text =
+                """
+                [OPTIONS]
+                protection_synflood_rate: 1000000
+                protection_synflood_burst: 1000001
+                [RULES]
+                IN ACCEPT -p icmp -dport 0
+                IN ACCEPT -p icmp -dport 03
+                """;
+
+        assertEquals(
+                List.of(
+                        "hint: nodes/a/host.fw, line 3: it is invalid from Proxmox VE 9.3 on: protection_synflood_burst ends at 1000000",
+                        "hint: nodes/a/host.fw, line 6: it is invalid from Proxmox VE 9.3 on: a type of ICMP has no leading zero"),
+                found(FindingCode.OUTDATED_FIREWALL_LINE, Map.of("nodes/a/host.fw", text)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "user.cfg, usr:anna@pve:1:0:, quota:anna@pve:5:",
+        "firewall/cluster.fw, [RUELS], [NAT out]|to 10.0.0.1",
+        "firewall/cluster.fw, [OPTIONS]|enabel: 1, [OPTIONS]|geo-block: a b",
+        "firewall/cluster.fw, [RULES]|OTU ACCEPT, [RULES]|NAT ACCEPT",
+        "firewall/cluster.fw, [RULES]|IN ACCEPT -s 10.0.0.1, [RULES]|IN ACCEPT -country de",
+        "firewall/cluster.fw, [RULES]|IN HTPPS(ACCEPT), [RULES]|IN WireGuard(ACCEPT)"
+    })
+    void shouldTellATypoFromWhatANewerProxmoxMayKnow(String path, String typo, String newer) {
+        assertEquals(
+                1, ConfigCheck.of(contents(Map.of(path, typo.replace('|', '\n'))), "a").size());
+        assertEquals(
+                List.of(), ConfigCheck.of(contents(Map.of(path, newer.replace('|', '\n'))), "a"));
+    }
 }

@@ -42,7 +42,7 @@ public final class FileReversal {
         }
         List<ObjectChange> changes = before.get().changesTo(after.get());
         boolean hasChangedOtherLines = !before.get().otherLines().equals(after.get().otherLines());
-        if (changes.isEmpty() && hasChangedOtherLines) {
+        if (changes.isEmpty() && (hasChangedOtherLines || !ObjectFile.hasObjects(file.path()))) {
             return byLines(file);
         }
         ObjectFile result = present.get();

@@ -226,6 +226,9 @@ public final class GuestReversal {
         for (ObjectChange change : before.file().changesTo(after.file())) {
             if (change.key().isSnapshot()) {
                 file = revertedSnapshot(change, before, after, file);
+            } else if (change.key().isUnknownSection()) {
+                notes.add(
+                        change.key() + " stays as it is: this unknown section may record a state");
             }
         }
         return file;
