@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -17,19 +16,18 @@ import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.HistoryView;
-import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 
 /**
- * What one user may see of the history. Whatever is not listed here is hidden, so a new file or
- * secret of Proxmox stays hidden until somebody adds it.
+ * What one user may see of the history. A file that is not listed here is hidden, and so is the
+ * value of a setting that {@link Disclosure#TAB} does not know.
  */
 final class AllowList {
     static final String ANOTHER_USER = "another user";
@@ -55,74 +53,6 @@ final class AllowList {
     /** Proxmox shows these object by object. */
     private static final Pattern OBJECT_FILES =
             Pattern.compile("(storage|user|domains|sdn/[a-z]+)\\.cfg");
-
-    private static final Pattern OF_GUEST =
-            Pattern.compile(
-                    """
-                    (ipconfig|numa|smbios)\\d+
-                    |acpi|affinity|agent|allow-ksm|amd-sev|arch|args|autostart|balloon|bios|boot
-                    |bootdisk|cicustom|citype|ciupgrade|ciuser|cmode|console|cores|cpu|cpulimit
-                    |cpuunits|debug|delete|description|entrypoint|features|freeze|hookscript
-                    |hostname|hotplug|hugepages|intel-tdx|ivshmem|keephugepages|keyboard|kvm
-                    |localtime|machine|memory|meta|migrate_downtime|migrate_speed|name|nameserver
-                    |node|numa|onboot|ostype|protection|reboot|scsihw|searchdomain|shares
-                    |smp|sockets|spice_enhancements|sshkeys|startdate|startup|swap|tablet|tags|tdf
-                    |template|timezone|tty|unprivileged|vcpus|vga|vmgenid|vmstatestorage|watchdog
-                    |lock|parent|snapstate|lxc\\.\\*""",
-                    Pattern.COMMENTS);
-
-    private static final Pattern OF_NODE_OR_DATACENTER =
-            Pattern.compile(
-                    """
-                    acme|acmedomain\\d+|ballooning-target|bwlimit|consent-text|console|crs
-                    |description|email_from|fencing|ha|http_proxy|keyboard|language|location
-                    |mac_prefix|max_workers|migration|migration_unsecure|next-id|notify
-                    |registered-tags|replication|startall-onboot-delay|tag-style|u2f
-                    |user-tag-access|wakeonlan|webauthn""",
-                    Pattern.COMMENTS);
-
-    private static final Pattern OF_ACCESS =
-            Pattern.compile(
-                    """
-                    comment|email|enable|expire|firstname|lastname|privileges|privsep|storage|users
-                    |vms""",
-                    Pattern.COMMENTS);
-
-    private static final Pattern OF_STORAGE =
-            Pattern.compile(
-                    """
-                    base|blocksize|bwlimit|comstar_[ht]g|content|content-dirs|create-base-path
-                    |create-subdirs|data-pool|datastore|disable|domain|export|fingerprint|format
-                    |fs-name|fuse|is_mountpoint|iscsiprovider|krbd|lio_tpg|max-protected-backups
-                    |maxfiles|mkdir|monhost|mountpoint|namespace|nocow|nodes|nowritecache|options
-                    |path|pool|port|portal|preallocation|prune-backups|saferemove
-                    |saferemove-stepsize|saferemove_throughput|server|share|shared
-                    |skip-cert-verification|smbversion|snapshot-as-volume-chain|sparse|subdir
-                    |tagged_only|target|thinpool|type|username|vgname|zfs-base-path""",
-                    Pattern.COMMENTS);
-
-    private static final Pattern OF_REALM =
-            Pattern.compile(
-                    """
-                    acr-values|audiences|autocreate|base_dn|bind_dn|capath|case-sensitive|cert
-                    |certkey|client-id|comment|default|domain|filter|group_classes|group_dn
-                    |group_filter|group_name_attr|groups-autocreate|groups-claim|groups-overwrite
-                    |issuer-url|mode|port|prompt|query-userinfo|scopes|secure|server[12]|sslversion
-                    |sync-defaults-options|sync_attributes|tfa|type|user_attr|user_classes
-                    |username-claim|verify""",
-                    Pattern.COMMENTS);
-
-    private static final Pattern OF_SDN =
-            Pattern.compile(
-                    """
-                    advertise-subnets|alias|asn|bgp-multipath-as-path-relax|bridge
-                    |bridge-disable-mac-learning|controller|dhcp|dhcp-dns-server|dhcp-range
-                    |disable-arp-nd-suppression|dns|dnszone|dnszoneprefix|dp-id|ebgp|ebgp-multihop
-                    |exitnodes|exitnodes-local-routing|exitnodes-primary|fabric|fingerprint|gateway
-                    |ipam|isis-domain|isis-ifaces|isis-net|isolate-ports|loopback|mac|mtu|node|nodes
-                    |peers|reversedns|reversemaskv6|rt-import|section|snat|tag|ttl|type|url
-                    |vlan-protocol|vlanaware|vnet|vrf-vxlan|vxlan-port|zone""",
-                    Pattern.COMMENTS);
 
     private final TabUser user;
     private final GuestFinder guests;
@@ -265,7 +195,7 @@ final class AllowList {
         List<ObjectChange> allowed = new ArrayList<>();
         for (ObjectChange object : objects) {
             if (allows(object.key(), file)) {
-                allowed.add(masked(object));
+                allowed.add(Disclosure.TAB.of(object));
             }
         }
         return allowed;
@@ -329,39 +259,6 @@ final class AllowList {
             }
         }
         return later;
-    }
-
-    private static ObjectChange masked(ObjectChange object) {
-        ObjectKind kind = object.key().kind();
-        List<SettingChange> settings =
-                object.settings().stream().map(setting -> masked(kind, setting)).toList();
-        return new ObjectChange(object.key(), object.effect(), settings);
-    }
-
-    /** A setting without secrets, and without its values unless it is listed. */
-    static SettingChange masked(ObjectKind kind, SettingChange setting) {
-        UnaryOperator<String> mask = value -> masked(kind, setting.name(), value);
-        return with(setting, setting.before().map(mask), setting.after().map(mask));
-    }
-
-    static String masked(ObjectKind kind, String setting, String value) {
-        return isListed(kind, setting)
-                ? Disclosure.WITHOUT_SECRETS.of(kind, setting, value)
-                : SecretSettings.MASK;
-    }
-
-    static boolean isListed(ObjectKind kind, String setting) {
-        return switch (kind) {
-            case VM, CONTAINER ->
-                    Device.of(setting).isPresent() || OF_GUEST.matcher(setting).matches();
-            case NODE, DATACENTER -> OF_NODE_OR_DATACENTER.matcher(setting).matches();
-            case USER, TOKEN, GROUP, ROLE, POOL -> OF_ACCESS.matcher(setting).matches();
-            case STORAGE -> OF_STORAGE.matcher(setting).matches();
-            case REALM -> OF_REALM.matcher(setting).matches();
-            case ZONE, VNET, SUBNET, SDN_CONTROLLER, IPAM, SDN_DNS ->
-                    OF_SDN.matcher(setting).matches();
-            default -> true; // permissions, rules and jobs, which Proxmox shows whole
-        };
     }
 
     private static SettingChange with(

@@ -8,7 +8,7 @@ import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * The privileges that Proxmox's API requires to read an object. A kind without a rule is hidden.

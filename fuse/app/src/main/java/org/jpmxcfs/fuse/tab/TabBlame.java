@@ -9,6 +9,7 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 
 /**
  * The present settings of a guest and its firewall, each with the change that set it.
@@ -34,7 +35,7 @@ public record TabBlame(String source, List<Line> settings) {
             // A firewall may be left over from an earlier guest with the same id.
             Optional<ChangeHead> head =
                     blame.setBy().filter(change -> change.number() >= guest.firstIndex());
-            String value = AllowList.masked(blame.key().kind(), blame.setting(), blame.value());
+            String value = Disclosure.TAB.of(blame.key().kind(), blame.setting(), blame.value());
             lines.add(
                     new Line(
                             blame.label(subject),

@@ -17,7 +17,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 
@@ -156,7 +156,7 @@ record TabRows(AllowList allowed, TabQuery query) {
     static Setting setting(String prefix, SettingChange change) {
         // A list that was only reordered is shown whole.
         boolean isByItems =
-                change.form() != ValueForm.TEXT
+                change.form().hasItems()
                         && !(change.added().isEmpty() && change.removed().isEmpty());
         return new Setting(
                 prefix + change.name(),

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
 import org.jpmxcfs.fuse.proxmox.Disk;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 
 /**
@@ -60,10 +61,10 @@ public record TabUndo(
                 boolean isSent =
                         GuestUpdate.isForApi(change)
                                 && !update.changesSlot()
-                                && AllowList.isListed(kind, change.name())
+                                && Disclosure.TAB.shows(kind, change.name())
                                 && (user.isRoot() || !needsRoot(change));
                 (isSent ? settings : forRoot)
-                        .add(TabRows.setting("", AllowList.masked(kind, change)));
+                        .add(TabRows.setting("", Disclosure.TAB.of(kind, change)));
             }
             List<String> names = settings.stream().map(Setting::name).toList();
             return new Parts(

@@ -4,18 +4,22 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.log.model.Names;
 
 /**
  * Finds and masks the secrets in files that are not secret as a whole.
  *
- * <p>Plugins and scripts choose their own names, so a rule decides: a setting, or an option inside
- * a value, is secret if its name contains a word such as "pass" or "key". The password in a URL is
- * secret, and so are the parts of values in {@link #PARTS}.
+ * <p>The row of a setting in the {@link Schema} decides. Plugins and scripts choose their own
+ * names, so any other setting, and an option inside a value, is secret if its name contains a word
+ * such as "pass" or "key". The password in a URL is secret, too.
  *
  * <p>Lines are recognized by their form and not by the path of their file, because temporary files
  * and an administrator's copies hold the same secrets. The text of a file has one character for
@@ -40,17 +44,15 @@ public final class SecretSettings {
     /** Corosync's settings named "token" are times. */
     private static final Pattern MILLIS = Pattern.compile("\\d{1,6}");
 
-    /** Settings with a secret that their name does not show, or with a part that may be shown. */
-    private static final List<Part> PARTS =
-            List.of(
-                    new Part("lxc\\.environment.*", "(?<label>[\\w.-]+=)?+(?<secret>.+)"),
+    /** The secret parts of values that rows name. A label tells repeated settings apart. */
+    private static final Map<String, Pattern> PARTS =
+            Map.of(
+                    "variable", part("(?<label>[\\w.-]+=)?+(?<secret>.+)"),
                     // The marks "x" and "x!TYPE" only say that priv/tfa.cfg has a user's keys.
-                    new Part("keys", "(?<label>)(?!x(?:!|$))(?<secret>.+)"),
-                    new Part("http_proxy", "(?<label>)(?:\\w+://)?[^:/@]*:(?!//)(?<secret>.+)@"),
-                    // A webhook has its token in any of these three.
-                    new Part("url", "(?<label>)(?:\\w+://[^/?]*+[/?]?)?+(?<secret>.+)"),
-                    new Part("header", "(?<label>name=[^,]*,value=)?+(?<secret>.+)"),
-                    new Part("body", "(?<label>)(?<secret>.+)"));
+                    "keys", part("(?<label>)(?!x(?:!|$))(?<secret>.+)"),
+                    "proxy-password", part("(?<label>)(?:\\w+://)?[^:/@]*:(?!//)(?<secret>.+)@"),
+                    "url-path", part("(?<label>)(?:\\w+://[^/?]*+[/?]?)?+(?<secret>.+)"),
+                    "header", part("(?<label>name=[^,]*,value=)?+(?<secret>.+)"));
 
     /** The options in which QEMU's arguments carry a secret object or a file for the guest. */
     private static final Pattern OF_QEMU = Pattern.compile("data|string");
@@ -104,14 +106,11 @@ public final class SecretSettings {
      */
     public record Place(String name, int start, int end) {}
 
-    /** The secret part of some settings' values. Its label tells repeated settings apart. */
-    private record Part(Pattern settings, Pattern value) {
-        Part(String settings, String value) {
-            this(Pattern.compile(settings), Pattern.compile(value, Pattern.DOTALL));
-        }
-    }
-
     private SecretSettings() {}
+
+    private static Pattern part(String form) {
+        return Pattern.compile(form, Pattern.DOTALL);
+    }
 
     /** Whether this value of the setting {@code name} is or contains a secret. */
     public static boolean isSecret(String name, String value) {
@@ -174,21 +173,17 @@ public final class SecretSettings {
 
     private static void addSetting(String name, String line, int start, List<Place> places) {
         int end = withoutBlanks(line, start, line.length());
-        for (Part part : PARTS) {
-            if (part.settings.matcher(name).matches()) {
-                Matcher value = part.value.matcher(line).region(start, end);
-                if (value.lookingAt()) {
-                    String label = value.group("label") == null ? "" : value.group("label");
-                    places.add(
-                            new Place(
-                                    name + " " + label,
-                                    value.start("secret"),
-                                    value.end("secret")));
-                }
-                return;
+        Optional<SettingRow> row = Schema.ofAnyKind(name);
+        Optional<Pattern> part = row.flatMap(SettingRow::secretPart).map(PARTS::get);
+        if (part.isPresent()) {
+            Matcher value = part.get().matcher(line).region(start, end);
+            if (value.lookingAt()) {
+                String label = value.group("label") == null ? "" : value.group("label");
+                places.add(
+                        new Place(name + " " + label, value.start("secret"), value.end("secret")));
             }
-        }
-        if (isSecretName(name) && !isPlain(name, line.substring(start, end))) {
+        } else if (row.map(SettingRow::hasSecret).orElseGet(() -> isSecretName(name))
+                && !isPlain(name, line.substring(start, end))) {
             places.add(new Place(name, start, end));
         }
     }

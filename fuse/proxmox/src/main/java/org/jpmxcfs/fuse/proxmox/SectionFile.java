@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
 /**
@@ -23,7 +24,6 @@ public final class SectionFile {
     private static final Pattern HEADER =
             Pattern.compile("(?!\\S*:\\s*\\z)(?:([^\\s:#][^\\s:]*):\\s*)?([^\\s:#]\\S*)\\s*");
     private static final Pattern PROPERTY = Pattern.compile("\\s++([^\\s#]\\S*+)");
-    private static final Pattern SEPARATORS = Pattern.compile("[,;\\s]+");
 
     private final List<String> preamble = new ArrayList<>(); // lines before the first section
     private final List<Section> sections = new ArrayList<>();
@@ -210,7 +210,7 @@ public final class SectionFile {
 
     /** The items of a list in a property. Proxmox accepts several separators. */
     public static List<String> items(String list) {
-        return SEPARATORS.splitAsStream(list).filter(item -> !item.isEmpty()).toList();
+        return ValueForm.SET.items(list);
     }
 
     public List<Section> sections() {

@@ -3,7 +3,7 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.List;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * One object that a change touched, with what happened to it.

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /** Says in a few words what happened to a setting, such as {@code memory 4096 -> 512}. */
 public final class SettingWords {
@@ -39,7 +39,7 @@ public final class SettingWords {
         return switch (setting.form()) {
             case SET, TAGS -> name + " " + items(setting);
             case LINES, LINE_SET -> lines(kind, setting);
-            case TEXT -> {
+            case TEXT, BOOLEAN, OPTIONS -> {
                 if (setting.before().isEmpty()) {
                     yield name + " set to " + shortened(after);
                 }

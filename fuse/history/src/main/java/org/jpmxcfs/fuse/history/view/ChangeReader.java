@@ -17,9 +17,9 @@ import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
@@ -129,7 +129,7 @@ final class ChangeReader {
                 || change.files().stream()
                         .flatMap(file -> file.objects().stream())
                         .flatMap(object -> object.settings().stream())
-                        .anyMatch(setting -> setting.form() != ValueForm.TEXT);
+                        .anyMatch(setting -> setting.form().hasItems());
     }
 
     /** Reads a row that begins with {@link #HEAD_COLUMNS}. */

@@ -6,7 +6,7 @@ import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * What one entry did to one path.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
@@ -98,7 +98,7 @@ final class Texts {
         List<Long> to = chunks(database, after);
         boolean isExcerpt =
                 mayAbridge
-                        && form != ValueForm.TEXT
+                        && form.hasItems()
                         && Math.max(from.size(), to.size()) > WHOLE_CHUNKS_MAX;
         return new SettingChange(
                 name,

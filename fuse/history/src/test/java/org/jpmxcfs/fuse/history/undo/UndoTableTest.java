@@ -24,9 +24,9 @@ import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.junit.jupiter.api.Test;
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** A file in which each object is a block: a header, and below it lines with settings. */
 abstract class BlockForm implements FileForm {

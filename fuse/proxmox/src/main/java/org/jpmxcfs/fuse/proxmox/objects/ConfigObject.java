@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
  * An object, or one section of it, with its settings in the order of the file.

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * The objects that an edit makes another one depend on, apart from guests, nodes and the storages

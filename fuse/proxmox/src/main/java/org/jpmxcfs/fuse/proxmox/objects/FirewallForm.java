@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
 /**

@@ -15,6 +15,10 @@ import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
  * Splits the values of a setting into items that change independently, each under its key.
@@ -25,20 +29,6 @@ import org.jpmxcfs.fuse.proxmox.PropertyString;
 public record KeyedItems(ObjectKind kind, String setting) {
     /** The key of the default option of a property string. */
     public static final String DEFAULT = "";
-
-    /** The property strings of a guest that are no devices, with their default keys. */
-    private static final Map<String, String> GUEST_DEFAULT_KEYS =
-            Map.of(
-                    "agent", "enabled",
-                    "cicustom", "",
-                    "cpu", "cputype",
-                    "features", "",
-                    "ipconfig", "",
-                    "smbios", "",
-                    "spice_enhancements", "",
-                    "startup", "order",
-                    "vga", "type",
-                    "watchdog", "model");
 
     /** Options that count as one with another: a gateway only fits its address. */
     private static final Map<String, String> COUPLED = Map.of("gw", "ip", "gw6", "ip6");
@@ -109,15 +99,7 @@ public record KeyedItems(ObjectKind kind, String setting) {
     }
 
     private boolean hasOptions() {
-        return device().isPresent() || defaultKey().isPresent();
-    }
-
-    private Optional<String> defaultKey() {
-        if (kind.isGuest()) {
-            return Optional.ofNullable(GUEST_DEFAULT_KEYS.get(setting.replaceFirst("\\d+$", "")));
-        }
-        // The options of a retention are one policy, and a mix of two could prune more than either.
-        return Spelling.defaultKeyOf(setting).filter(key -> !setting.equals("prune-backups"));
+        return form() == ValueForm.OPTIONS && !Schema.of(kind, setting).is(Trait.INDIVISIBLE);
     }
 
     private Optional<Map<String, String>> options(String value) {
@@ -141,12 +123,12 @@ public record KeyedItems(ObjectKind kind, String setting) {
 
     private boolean isDefault(Field option) {
         String name = option.name();
-        if (device().isEmpty()) {
-            return name.isEmpty() || defaultKey().equals(Optional.of(name));
+        boolean hasDefaultKey = Schema.of(kind, setting).isDefaultKey(name);
+        if (hasDefaultKey || device().isEmpty()) {
+            return hasDefaultKey;
         }
         // The card of a VM is written MODEL=MAC, and a mapping takes the place of an address.
-        return device().get().isDefaultKey(name)
-                || name.equals("mapping")
+        return name.equals("mapping")
                 || (kind == ObjectKind.VM && MAC.matcher(option.value()).matches());
     }
 }

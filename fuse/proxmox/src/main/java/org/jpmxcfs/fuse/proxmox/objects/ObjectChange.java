@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
  * An object, or one section of it, that differs between two versions.

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * Names an object, or one section of it.

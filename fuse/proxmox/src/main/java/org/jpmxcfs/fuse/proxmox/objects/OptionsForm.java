@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
 /** An {@link OptionsFile}: a guest with its sections, a node or the datacenter. */

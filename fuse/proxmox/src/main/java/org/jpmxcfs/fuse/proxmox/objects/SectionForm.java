@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 
 /** A {@link SectionFile}: each section is an object, and its type is a setting. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** A setting that differs between two versions. A value is empty where it is not set. */
 public record SettingChange(

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.proxmox.objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,8 @@ class DisclosureTest {
                     STORAGE          | content          | iso                 | iso                 | iso
                     STORAGE          | truenas_password | a                   | *                   | *
                     STORAGE          | truenas_login    | a                   | a                   | *
+                    DATACENTER       | token-policy     | max-lifetime=9      | max-lifetime=9      | max-lifetime=9
+                    DATACENTER       | token-future     | a                   | *                   | *
                     USER             | comment          | a                   | a                   | *
                     PERMISSION       | TokenAdmin       | propagate           | propagate           | propagate
                     CLUSTER_FIREWALL | keyserver        | 10.0.0.1            | 10.0.0.1            | 10.0.0.1

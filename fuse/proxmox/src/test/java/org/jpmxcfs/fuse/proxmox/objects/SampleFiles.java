@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** A file of each form, and random edits of it. */
 public final class SampleFiles {
@@ -173,7 +175,7 @@ public final class SampleFiles {
         return switch (ValueForm.of(model.key().kind(), setting)) {
             case SET, TAGS -> "item" + number + "," + old;
             case LINES, LINE_SET -> random.nextBoolean() ? line : old + "\n" + line;
-            case TEXT ->
+            case TEXT, BOOLEAN, OPTIONS ->
                     setting.equals("comment") || setting.equals("description")
                             ? "Größe: " + number + " %41 $1 \\"
                             : old + "x" + number;

@@ -20,8 +20,8 @@ import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * How Proxmox's API changes the sections of one file. {@link #TABLE} has the kinds whose requests

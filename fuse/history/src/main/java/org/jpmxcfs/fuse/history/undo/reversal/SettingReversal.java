@@ -9,7 +9,7 @@ import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.objects.KeyedItems;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** Takes back the change of one setting, and keeps what later changes did to its other items. */
 final class SettingReversal {

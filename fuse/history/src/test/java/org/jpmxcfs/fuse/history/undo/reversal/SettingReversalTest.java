@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.objects.ValueForm;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.proxmox.objects;
+package org.jpmxcfs.fuse.proxmox.settings;
 
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +69,11 @@ public enum ObjectKind {
         return Optional.of(sectionFile).filter(path -> !path.isEmpty());
     }
 
+    /** Whether each object of this kind is a section of a file. */
+    public boolean isSection() {
+        return this == SECTION || !sectionFile.isEmpty();
+    }
+
     public boolean isGuest() {
         return this == VM || this == CONTAINER;
     }
@@ -94,7 +99,7 @@ public enum ObjectKind {
                 .toList();
     }
 
-    static Optional<ObjectKind> ofSectionFile(String path) {
+    public static Optional<ObjectKind> ofSectionFile(String path) {
         return Stream.of(values())
                 .filter(kind -> !path.isEmpty() && kind.sectionFile.equals(path))
                 .findFirst();

@@ -1,0 +1,157 @@
+package org.jpmxcfs.fuse.proxmox.settings;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringTokenizer;
+
+/**
+ * Looks up the rows of {@link SettingTable}. Each command reads the table anew, so that is done
+ * without regular expressions, lambdas and I/O.
+ */
+public final class Schema {
+    private static final List<SettingRow> ROWS = parse(SettingTable.ROWS);
+    private static final Set<String> BOOLEAN_OPTIONS =
+            Set.copyOf(wordsOf(SettingTable.BOOLEAN_OPTIONS));
+    private static final Map<String, List<SettingRow>> BY_NAME = new HashMap<>();
+
+    /** The rows whose names end in a star, the longer of two that overlap first. */
+    private static final List<SettingRow> OPEN_ENDED = new ArrayList<>();
+
+    static {
+        for (SettingRow row : ROWS) {
+            if (row.name().endsWith(SettingRow.ANY)) {
+                int index = 0;
+                while (index < OPEN_ENDED.size()
+                        && OPEN_ENDED.get(index).name().length() > row.name().length()) {
+                    index++;
+                }
+                OPEN_ENDED.add(index, row);
+            } else {
+                BY_NAME.putIfAbsent(row.name(), new ArrayList<>());
+                BY_NAME.get(row.name()).add(row);
+            }
+        }
+    }
+
+    private Schema() {}
+
+    /** All rows, in the order of the table. */
+    public static List<SettingRow> rows() {
+        return ROWS;
+    }
+
+    /** The row of a setting such as {@code scsi0}; empty if the table has none. */
+    public static Optional<SettingRow> find(ObjectKind kind, String setting) {
+        for (SettingRow row : rowsFor(setting)) {
+            if (row.kinds().contains(kind)) {
+                return Optional.of(row);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The row of a setting, or the safe one that stands for all unknown settings. */
+    public static SettingRow of(ObjectKind kind, String setting) {
+        return find(kind, setting).orElse(SettingRow.UNKNOWN);
+    }
+
+    /** The same for a setting of a guest, be it a VM or a container. */
+    public static SettingRow ofGuest(String setting) {
+        for (SettingRow row : rowsFor(setting)) {
+            if (row.kinds().contains(ObjectKind.VM) || row.kinds().contains(ObjectKind.CONTAINER)) {
+                return row;
+            }
+        }
+        return SettingRow.UNKNOWN;
+    }
+
+    /**
+     * The row that says whether a setting is secret, where its kind is not known. Of several rows
+     * it is one with a secret; a row with a star never declares a name harmless.
+     */
+    public static Optional<SettingRow> ofAnyKind(String setting) {
+        Optional<SettingRow> harmless = Optional.empty();
+        for (SettingRow row : rowsFor(setting)) {
+            if (row.hasSecret()) {
+                return Optional.of(row);
+            } else if (!row.name().endsWith(SettingRow.ANY)) {
+                harmless = Optional.of(row);
+            }
+        }
+        return harmless;
+    }
+
+    /** Whether an option inside a value is a boolean. */
+    public static boolean isBooleanOption(String key) {
+        return BOOLEAN_OPTIONS.contains(key);
+    }
+
+    /** The rows of all kinds that fit a name, the most specific first. */
+    private static List<SettingRow> rowsFor(String setting) {
+        List<SettingRow> rows = new ArrayList<>();
+        if (!setting.endsWith(SettingRow.NUMBER)) {
+            rows.addAll(BY_NAME.getOrDefault(setting, List.of()));
+        }
+        int end = setting.length();
+        while (end > 0 && setting.charAt(end - 1) >= '0' && setting.charAt(end - 1) <= '9') {
+            end--;
+        }
+        if (end < setting.length()) {
+            String numbered = setting.substring(0, end).concat(SettingRow.NUMBER);
+            rows.addAll(BY_NAME.getOrDefault(numbered, List.of()));
+        }
+        for (SettingRow row : OPEN_ENDED) {
+            if (setting.regionMatches(0, row.name(), 0, row.name().length() - 1)) {
+                rows.add(row);
+            }
+        }
+        return rows;
+    }
+
+    /** Reads a table; throws {@link IllegalArgumentException} with the line that is faulty. */
+    static List<SettingRow> parse(String table) {
+        List<SettingRow> rows = new ArrayList<>();
+        Set<ObjectKind> kinds = Set.of();
+        for (StringTokenizer lines = new StringTokenizer(table, "\n"); lines.hasMoreTokens(); ) {
+            String line = lines.nextToken();
+            try {
+                if (line.startsWith("[")) {
+                    kinds = kindsOf(wordsOf(line.substring(1, line.length() - 1)));
+                } else {
+                    rows.add(SettingRow.parse(kinds, wordsOf(line)));
+                }
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(e.getMessage() + ", in the row: " + line, e);
+            }
+        }
+        return List.copyOf(rows);
+    }
+
+    private static Set<ObjectKind> kindsOf(List<String> labels) {
+        Set<ObjectKind> kinds = EnumSet.noneOf(ObjectKind.class);
+        boolean isOfSections = labels.equals(List.of("sections"));
+        for (ObjectKind kind : ObjectKind.values()) {
+            if (isOfSections ? kind.isSection() : labels.contains(kind.label())) {
+                kinds.add(kind);
+            }
+        }
+        if (kinds.size() < labels.size()) {
+            throw new IllegalArgumentException("unknown kind");
+        }
+        return Collections.unmodifiableSet(kinds);
+    }
+
+    private static List<String> wordsOf(String text) {
+        List<String> words = new ArrayList<>();
+        for (StringTokenizer next = new StringTokenizer(text); next.hasMoreTokens(); ) {
+            words.add(next.nextToken());
+        }
+        return words;
+    }
+}

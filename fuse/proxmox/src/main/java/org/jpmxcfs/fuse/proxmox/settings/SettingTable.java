@@ -1,0 +1,519 @@
+package org.jpmxcfs.fuse.proxmox.settings;
+
+/**
+ * The only table of Proxmox's settings, with one row for a setting. {@link Schema} looks them up.
+ *
+ * <p>A setting without a row is safe: it is compared as text and kept, the shell shows its value
+ * unless it looks like a secret, and the tab, syslog and mail show only its name.
+ *
+ * <p>A line in brackets has the labels of the {@link ObjectKind kinds} whose rows follow; {@code
+ * sections} stands for all that are sections of a file. A row has these columns:
+ *
+ * <pre>
+ * name    "[n]" stands for a number, and a final "*" for any text
+ * form    text, boolean, set, tags, lines, line-set, options, options:DEFAULT-KEY
+ * shown   who may see the value: all (also syslog and mail), tab, shell, secret (nobody)
+ * then, where they apply:
+ *   TRAIT       see {@link SettingRow.Trait}
+ *   mask=PART   the part of the value that is secret; see SecretSettings
+ *   -> TARGET [in PLACE] [else ACTION]
+ *               what the value names, where if it is not a list of names, and what happens
+ *               when all of that is gone (by default nothing); see Reference
+ * </pre>
+ *
+ * <p>The table is no resource, because a daemon may first need it after an upgrade has removed the
+ * jar, from which it can then still load classes.
+ */
+final class SettingTable {
+    static final String ROWS =
+            """
+            [vm ct]
+            arch                        text             all
+            cores                       text             all
+            cpulimit                    text             all
+            cpuunits                    text             all
+            delete                      text             all     state
+            description                 text             tab
+            digest                      text             shell   state
+            hookscript                  text             all     -> storage in volume
+            lock                        text             all     state routine
+            lxc.*                       lines            tab
+            lxc.environment*            lines            shell   mask=variable
+            memory                      text             all
+            meta                        text             tab     generated
+            nameserver                  text             all
+            net[n]                      options:model    all     device
+            node                        text             all
+            onboot                      boolean          all
+            ostype                      text             all
+            parent                      text             all     state routine
+            protection                  boolean          all
+            searchdomain                text             all
+            snapstate                   text             all     state routine
+            snaptime                    text             all
+            startup                     options:order    all
+            tags                        tags             all
+            template                    boolean          all
+            unused[n]                   options:file     all     disk -> storage in volume
+
+            [vm]
+            acpi                        boolean          all
+            affinity                    text             all
+            agent                       options:enabled  all
+            allow-ksm                   boolean          tab
+            amd-sev                     text             tab
+            args                        text             tab
+            audio[n]                    options:device   all     device
+            autostart                   boolean          all
+            balloon                     text             all
+            bios                        text             all
+            boot                        text             all
+            bootdisk                    text             all
+            cicustom                    options          tab     -> storage in volume
+            cipassword                  text             secret
+            citype                      text             all
+            ciupgrade                   boolean          all
+            ciuser                      text             all
+            cpu                         options:cputype  all     -> cpu-model in custom-cpu
+            efidisk[n]                  options:file     all     disk -> storage in volume
+            freeze                      boolean          all
+            hostpci[n]                  options:host     all     device -> mapping in option:mapping
+            hotplug                     text             all
+            hugepages                   text             all
+            ide[n]                      options:file     all     disk sorted -> storage in volume
+            intel-tdx                   text             tab
+            ipconfig[n]                 options          all
+            ivshmem                     text             tab
+            keephugepages               boolean          tab
+            keyboard                    text             all
+            kvm                         boolean          all
+            localtime                   boolean          all
+            machine                     text             all
+            migrate_downtime            text             tab
+            migrate_speed               text             tab
+            name                        text             all
+            numa                        boolean          all
+            numa[n]                     text             all
+            parallel[n]                 options          all     device
+            reboot                      boolean          all
+            rng[n]                      options:source   all     device
+            running-nets-host-mtu       text             shell   state
+            runningcpu                  text             shell   state
+            runningmachine              text             shell   state
+            sata[n]                     options:file     all     disk sorted -> storage in volume
+            scsi[n]                     options:file     all     disk sorted -> storage in volume
+            scsihw                      text             all
+            serial[n]                   options          all     device
+            shares                      text             all
+            smbios[n]                   options          tab
+            smp                         text             tab
+            sockets                     text             all
+            spice_enhancements          options          tab
+            sshkeys                     text             tab
+            startdate                   text             tab
+            tablet                      boolean          all
+            tdf                         boolean          tab
+            tpmstate[n]                 options:file     all     disk -> storage in volume
+            usb[n]                      options:host     all     device -> mapping in option:mapping
+            vcpus                       text             all
+            vga                         options:type     all
+            virtio[n]                   options:file     all     disk sorted -> storage in volume
+            virtiofs[n]                 options:dirid    all     device -> mapping in option:dirid
+            vmgenid                     text             tab     generated
+            vmstate                     text             all     state -> storage in volume
+            vmstatestorage              text             all
+            watchdog                    options:model    all
+
+            [ct]
+            cmode                       text             all
+            console                     boolean          all
+            debug                       boolean          tab
+            dev[n]                      options:path     all     device
+            entrypoint                  text             tab
+            features                    options          all
+            hostname                    text             all
+            mp[n]                       options:volume   all     disk -> storage in volume
+            rootfs                      options:volume   all     disk -> storage in volume
+            swap                        text             all
+            timezone                    text             all
+            tty                         text             all
+            unprivileged                boolean          all
+
+            [firewall node-firewall guest-firewall]
+            *                           text             all
+            comment                     text             tab
+            lines                       lines            shell
+            members                     line-set         all
+            rules                       lines            all
+
+            [datacenter]
+            bwlimit                     text             all
+            consent-text                text             tab
+            console                     text             all
+            crs                         options          all
+            description                 text             tab
+            email_from                  text             tab
+            fencing                     text             all
+            ha                          options          all
+            http_proxy                  text             tab     mask=proxy-password
+            keyboard                    text             all
+            language                    text             all
+            location                    text             tab
+            mac_prefix                  text             all
+            max_workers                 text             all
+            migration                   options:type     all
+            migration_unsecure          text             tab
+            next-id                     options          all
+            notify                      options          tab
+            registered-tags             tags             tab
+            replication                 options:type     tab
+            tag-style                   options          tab
+            token-policy                options          all
+            u2f                         options          tab
+            user-tag-access             options          tab
+            webauthn                    options          tab
+
+            [node]
+            acme                        text             tab
+            acmedomain[n]               text             tab
+            ballooning-target           text             tab
+            description                 text             tab
+            location                    text             tab
+            startall-onboot-delay       text             tab
+            wakeonlan                   text             tab
+
+            [user token group pool]
+            comment                     text             tab
+
+            [user]
+            email                       text             tab
+            enable                      text             all
+            expire                      text             all
+            firstname                   text             tab
+            keys                        text             shell   mask=keys
+            lastname                    text             tab
+
+            [token]
+            expire                      text             all
+            privsep                     text             all
+
+            [group]
+            users                       set              all     -> user else empty-list
+
+            [pool]
+            network                     set              all
+            storage                     set              all     -> storage else empty-list
+            vms                         set              all     -> guest else empty-list
+
+            [role]
+            privileges                  set              all
+
+            [permission]
+            *                           text             all
+
+            [access]
+            *                           lines            shell
+
+            [sections]
+            comment                     text             tab
+            type                        text             all
+
+            [ha]
+            auto-rebalance              boolean          all
+            failback                    boolean          all
+            group                       text             all     -> group else remove-place
+            max_relocate                text             all
+            max_restart                 text             all
+            state                       text             all
+
+            [ha-rule]
+            affinity                    text             all
+            disable                     boolean          all
+            nodes                       set              all     -> node else remove-section
+            order                       text             tab
+            resources                   set              all     never-empty -> guest else remove-section
+            strict                      boolean          all
+
+            [ha-group]
+            nodes                       set              all     -> node else remove-section
+            nofailback                  boolean          all
+            restricted                  boolean          all
+
+            [replication]
+            disable                     boolean          all
+            rate                        text             all
+            remove_job                  text             tab
+            schedule                    text             all
+            target                      text             all     -> node else remove-section
+            source                      text             all     -> node else remove-place
+
+            [job]
+            all                         boolean          all
+            bwlimit                     text             all
+            compress                    text             all
+            dumpdir                     text             tab
+            enable-new                  boolean          tab
+            enabled                     boolean          all
+            exclude                     set              all     -> guest else remove-place
+            exclude-path                lines            tab
+            fleecing                    options:enabled  tab     -> storage in option:storage
+            full                        boolean          tab
+            ionice                      text             tab
+            lockwait                    text             tab
+            mailnotification            text             tab
+            mailto                      text             tab
+            maxfiles                    text             tab
+            mode                        text             all
+            node                        text             all     -> node else remove-section
+            notes-template              text             tab
+            notification-mode           text             tab
+            notification-policy         text             tab
+            notification-target         text             tab
+            pbs-change-detection-mode   text             tab
+            performance                 options          tab
+            pigz                        text             tab
+            pool                        text             all     -> pool
+            protected                   boolean          tab
+            prune-backups               options          all     indivisible
+            purge                       boolean          tab
+            quiet                       boolean          tab
+            realm                       text             tab
+            remove                      boolean          tab
+            remove-vanished             text             tab
+            repeat-missed               boolean          tab
+            schedule                    text             all
+            scope                       text             tab
+            script                      text             tab
+            stdexcludes                 boolean          tab
+            stop                        boolean          tab
+            stopwait                    text             tab
+            storage                     text             all     -> storage
+            tmpdir                      text             tab
+            vmid                        set              all     never-empty -> guest else remove-section
+            zstd                        text             tab
+
+            [storage]
+            base                        text             tab     -> storage in volume
+            blocksize                   text             tab
+            bwlimit                     text             all
+            comstar_hg                  text             tab
+            comstar_tg                  text             tab
+            content                     set              all     never-empty
+            content-dirs                text             tab
+            create-base-path            boolean          tab
+            create-subdirs              boolean          tab
+            data-pool                   text             tab
+            datastore                   text             all
+            disable                     boolean          all
+            domain                      text             tab
+            encryption-key              text             secret
+            export                      text             all
+            fast-io-fail-tmo            text             tab
+            fingerprint                 text             tab
+            format                      text             all
+            fs-name                     text             tab
+            fuse                        boolean          tab
+            is_mountpoint               text             tab
+            iscsiprovider               text             tab
+            krbd                        boolean          tab
+            lio_tpg                     text             tab
+            managed-multipath           boolean          tab
+            max-protected-backups       text             tab
+            maxfiles                    text             tab
+            mkdir                       boolean          tab
+            monhost                     text             all
+            mountpoint                  text             tab
+            namespace                   text             tab
+            nocow                       boolean          tab
+            nodes                       set              all     -> node else remove-section
+            nowritecache                boolean          tab
+            on-volume-remove            options          tab
+            options                     text             tab
+            password                    text             secret
+            path                        text             all
+            pool                        text             all
+            port                        text             all
+            portal                      text             all
+            portals                     text             all
+            preallocation               text             tab
+            prune-backups               options          all     indivisible
+            saferemove                  boolean          tab
+            saferemove-stepsize         text             tab
+            saferemove_throughput       text             tab
+            server                      text             all
+            share                       text             all
+            shared                      boolean          all
+            skip-cert-verification      boolean          tab
+            smbversion                  text             tab
+            snapshot-as-volume-chain    boolean          tab
+            sparse                      boolean          all
+            subdir                      text             tab
+            subsysnqn                   text             all
+            tagged_only                 boolean          tab
+            target                      text             all
+            thinpool                    text             all
+            username                    text             tab
+            vgname                      text             all
+            zfs-base-path               text             tab
+
+            [multipath]
+            alias                       text             all
+            no-path-retry               text             all
+            nodes                       set              all     -> node else remove-section
+            paths-expected              text             all
+
+            [zone]
+            advertise-subnets           boolean          tab
+            bridge                      text             all
+            bridge-disable-mac-learning boolean          tab
+            controller                  text             tab     -> controller
+            ct-zone                     text             tab
+            dedicated-vrf               boolean          tab
+            dhcp                        text             tab
+            disable-arp-nd-suppression  boolean          tab
+            dns                         text             tab     -> dns-server
+            dnszone                     text             tab
+            dp-id                       text             tab
+            exitnodes                   set              all     -> node else remove-place
+            exitnodes-local-routing     boolean          tab
+            exitnodes-primary           text             tab     -> node else remove-place
+            fabric                      text             tab
+            ipam                        text             tab     -> ipam
+            mac                         text             tab
+            mtu                         text             all
+            nodes                       set              all     -> node else remove-section
+            peers                       text             all
+            reversedns                  text             tab     -> dns-server
+            route                       lines            tab
+            rt-import                   text             tab
+            tag                         text             all
+            vlan-protocol               text             tab
+            vrf-vxlan                   text             tab
+            vxlan-port                  text             tab
+
+            [vnet]
+            alias                       text             tab
+            isolate-ports               boolean          tab
+            tag                         text             all
+            vlanaware                   boolean          tab
+            zone                        text             all     -> zone else remove-section
+
+            [subnet]
+            dhcp-dns-server             text             tab
+            dhcp-range                  lines            tab
+            dnszoneprefix               text             tab
+            gateway                     text             all
+            snat                        boolean          all
+            vnet                        text             all     -> vnet else remove-section
+
+            [sdn-controller]
+            asn                         text             tab
+            bgp-multipath-as-path-relax boolean          tab
+            ebgp                        boolean          tab
+            ebgp-multihop               text             tab
+            fabric                      text             tab
+            isis-domain                 text             tab
+            isis-ifaces                 text             tab
+            isis-net                    text             tab
+            loopback                    text             tab
+            node                        text             all     -> node else remove-section
+            nodes                       set              all
+            peers                       text             all
+
+            [ipam]
+            fingerprint                 text             tab
+            section                     text             tab
+            token                       text             secret
+            url                         text             tab     mask=url-path
+
+            [sdn-dns]
+            fingerprint                 text             tab
+            key                         text             secret
+            reversemaskv6               text             tab
+            ttl                         text             tab
+            url                         text             tab     mask=url-path
+
+            [fabric]
+            peers                       lines            all     -> node in option:node else remove-place
+
+            [realm]
+            acr-values                  text             tab
+            audiences                   text             tab
+            autocreate                  boolean          tab
+            base_dn                     text             tab
+            bind_dn                     text             tab
+            capath                      text             tab
+            case-sensitive              boolean          tab
+            cert                        text             tab
+            certkey                     text             tab
+            client-id                   text             tab
+            client-key                  text             secret
+            default                     boolean          all
+            domain                      text             tab
+            filter                      text             tab
+            group_classes               text             tab
+            group_dn                    text             tab
+            group_filter                text             tab
+            group_name_attr             text             tab
+            groups-autocreate           boolean          tab
+            groups-claim                text             tab
+            groups-overwrite            boolean          tab
+            issuer-url                  text             tab
+            mode                        text             all
+            password                    text             secret
+            port                        text             all
+            prompt                      text             tab
+            query-userinfo              boolean          tab
+            scopes                      text             tab
+            secure                      boolean          tab
+            server[n]                   text             tab
+            sslversion                  text             tab
+            sync-defaults-options       text             tab
+            sync_attributes             text             tab
+            tfa                         text             tab
+            user_attr                   text             tab
+            user_classes                text             tab
+            username-claim              text             tab
+            verify                      boolean          tab
+
+            [notification]
+            body                        text             secret
+            disable                     boolean          all
+            expression                  text             shell   -> node in expression else remove-section
+            header                      lines            shell   mask=header
+            invert-match                boolean          shell
+            mailto                      line-set         shell
+            mailto-user                 line-set         shell
+            match-calendar              lines            shell
+            match-field                 lines            shell   -> node in match-field else remove-section
+            match-severity              lines            shell
+            mode                        text             all
+            port                        text             all
+            server                      text             all
+            target                      line-set         all
+            url                         text             shell   mask=url-path
+
+            [metric-server]
+            disable                     boolean          all
+            mtu                         text             all
+            otel-headers                text             secret
+            path                        text             all
+            port                        text             all
+            server                      text             all
+            token                       text             secret
+
+            [pci-mapping usb-mapping dir-mapping]
+            map                         lines            shell   -> node in option:node else remove-section
+            """;
+
+    /** The options inside values that are booleans, in whichever setting. */
+    static final String BOOLEAN_OPTIONS =
+            """
+            acl allow-extension-on-regenerate backup default-to-max-lifetime detect_zeroes
+            disallow-expiry-extension enabled enforce firewall host-managed iothread keepattrs
+            link_down pre-enrolled-keys quota replicate require-expiry require-privilege-separation
+            ro scsiblock shared snapshot ssd unique
+            """;
+
+    private SettingTable() {}
+}
