@@ -61,11 +61,18 @@ public record GuestDefinition(String text, List<Option> options) {
         return Optional.ofNullable(active().get("lock"));
     }
 
+    public Optional<String> uid() {
+        return new GuestIdentity(this).uid();
+    }
+
     /**
-     * Whether they share the UUID or, if one has none, the address of a network card. A copy that
-     * was restored from a backup has the same.
+     * Whether they share the uid, the UUID or, if one has no UUID, the address of a network card. A
+     * copy has the same; two copies of an older guest get different uids.
      */
     public boolean hasSameIdentity(GuestDefinition other) {
+        if (uid().isPresent() && uid().equals(other.uid())) {
+            return true;
+        }
         return uuids().isEmpty() || other.uuids().isEmpty()
                 ? !Collections.disjoint(networkCards(), other.networkCards())
                 : !Collections.disjoint(uuids(), other.uuids());

@@ -5,10 +5,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,7 +23,6 @@ import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.git.baseline.DirectoryMerge;
 import org.jpmxcfs.fuse.history.git.baseline.Drift;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
-import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
 import org.jpmxcfs.fuse.trial.Trial;
@@ -97,6 +94,7 @@ public final class ApplyCommand extends PrintingCommand {
         Drift drift = merge.toWrite();
         RestorationPlan plan = drift.plan(tree, isPruning);
         show(drift);
+        plan.notes().forEach(this::note);
         if (plan.actions().isEmpty()) {
             note("nothing to write");
             if (!isDry) {
@@ -104,7 +102,7 @@ public final class ApplyCommand extends PrintingCommand {
             }
             return;
         }
-        checkFindings(tree, drift);
+        checkFindings(plan);
         if (check != null) {
             runCheck(drift);
         }
@@ -158,16 +156,8 @@ public final class ApplyCommand extends PrintingCommand {
     }
 
     /** Names the findings that the new files bring. Fails if Proxmox would drop parts of them. */
-    private void checkFindings(SharedFiles tree, Drift drift) throws IOException {
-        Map<String, Optional<byte[]>> changes = new HashMap<>();
-        for (FileDifference file : drift.files()) {
-            if (file.after() != null) {
-                changes.put(file.pathAfter(), Optional.of(file.after()));
-            } else if (isPruning) {
-                changes.put(file.pathBefore(), Optional.empty());
-            }
-        }
-        List<ConfigFault> added = ConfigCheck.addedBy(tree, changes);
+    private void checkFindings(RestorationPlan plan) throws IOException {
+        List<ConfigFault> added = plan.addedFaults();
         CheckCommand.warn(added, err);
         boolean isDropped =
                 added.stream()

@@ -107,7 +107,9 @@ public record AdoptionPlan(
         }
         Set<Long> wanted = all.stream().map(FormerGuest::id).collect(Collectors.toSet());
         List<AdoptedGuest> guests = new ArrayList<>();
-        for (FormerGuest guest : all) {
+        for (FormerGuest former : all) {
+            FormerGuest guest =
+                    decided.contains(former.formerPath().id()) ? former.besides(present) : former;
             FormerGuest next = guest.withStorages(storages);
             Optional<GuestPath> holder = ids.holder(guest.id());
             Optional<GuestPath> same =

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
@@ -111,6 +112,17 @@ public record FormerGuest(GuestPath formerPath, long id, GuestDefinition config)
         boolean haveUuids = !config.uuids().isEmpty() && !found.uuids().isEmpty();
         return config.hasSameIdentity(found)
                 || path.node().equals(formerPath.node()) && !haveUuids && !isOther;
+    }
+
+    /** This guest without its uid, if one of these has that under another id. */
+    FormerGuest besides(Map<GuestPath, GuestDefinition> guests) {
+        boolean isTaken =
+                config.uid().isPresent()
+                        && guests.entrySet().stream()
+                                .filter(other -> other.getKey().id() != id)
+                                .anyMatch(other -> other.getValue().uid().equals(config.uid()));
+        String text = isTaken ? GuestIdentity.NONE.writtenInto(config.text()) : config.text();
+        return new FormerGuest(formerPath, id, new GuestDefinition(text));
     }
 
     FormerGuest withStorages(Map<String, String> names) throws UserException {

@@ -482,6 +482,23 @@ class AdoptionPlanTest {
         assertEquals(List.of(), plan(Map.of()).edits());
     }
 
+    @Test
+    void shouldKnowACopyByItsUidAndNotDuplicateThat() throws IOException {
+        // given
+        String identity = "meta: uid=aaaaabbbbbcccccddddd\n";
+        write(old, "nodes/node2/lxc/101.conf", CONTAINER + identity);
+        write(old, "nodes/node2/lxc/102.conf", identity.replace("aaaaa", "zzzzz"));
+        write(now, "nodes/node1/lxc/300.conf", identity);
+        assertEquals(1, plan(Map.of()).unclear().size());
+
+        // when
+        plan(Map.of(101L, 301L, 102L, 302L)).carryOut(edit -> {});
+
+        // then
+        assertEquals(CONTAINER, read("nodes/node2/lxc/301.conf"));
+        assertEquals(identity.replace("aaaaa", "zzzzz"), read("nodes/node2/lxc/302.conf"));
+    }
+
     private void assertRefused(String part, Map<Long, Long> renumbering) {
         UserException refused = assertThrows(UserException.class, () -> plan(renumbering));
         assertTrue(refused.getMessage().contains(part), refused.getMessage());

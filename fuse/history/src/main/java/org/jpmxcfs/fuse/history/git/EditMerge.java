@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -50,6 +51,16 @@ final class EditMerge {
 
         boolean isSame(Version other) {
             return path.equals(other.path) && Arrays.equals(content, other.content);
+        }
+
+        Optional<String> uid() {
+            return Optional.ofNullable(content).flatMap(it -> GuestIdentity.in(it).uid());
+        }
+
+        Version withIdentityOf(Version other) {
+            return content == null || other.content == null
+                    ? this
+                    : new Version(path, GuestIdentity.in(other.content).writtenInto(content));
         }
     }
 
@@ -127,7 +138,28 @@ final class EditMerge {
         return found;
     }
 
+    /** Only the tree decides about the identity of a guest: another one on our side is no edit. */
     private FileMerge merge(String path, Version base, Version ours, Version theirs)
+            throws IOException {
+        if (GuestPath.parse(path) == null) {
+            return merge(path, base, ours, theirs, true);
+        }
+        Version common = base.withIdentityOf(theirs);
+        boolean isSameByFiles =
+                (base.uid().isPresent() && theirs.uid().isPresent())
+                        ? base.uid().equals(theirs.uid())
+                        : theirs.isSame(common);
+        boolean isFollowed = base.content == null || pulledIndex.isPresent() || isSameByFiles;
+        return merge(path, common, ours.withIdentityOf(theirs), theirs, isFollowed);
+    }
+
+    /**
+     * Merges versions with one identity.
+     *
+     * @param isFollowed whether it is known which guest the tree has
+     */
+    private FileMerge merge(
+            String path, Version base, Version ours, Version theirs, boolean isFollowed)
             throws IOException {
         if (ours.isSame(base) || ours.isSame(theirs)) {
             return FileMerge.clean(theirs.content);
@@ -143,10 +175,7 @@ final class EditMerge {
         Optional<String> obstacle = Optional.empty();
         if (destroyed.isPresent()) {
             obstacle = Optional.of("guest " + destroyed.getAsLong() + " was destroyed meanwhile");
-        } else if (isGuest
-                && base.content != null
-                && pulledIndex.isEmpty()
-                && !theirs.isSame(base)) {
+        } else if (!isFollowed) {
             obstacle = Optional.of("this history cannot tell whether it is still the same guest");
         } else if (ours.content != null
                 && theirs.content != null

@@ -40,6 +40,7 @@ public record UndoPlan(
 
     /** A plan that writes gets a further note if the installed Proxmox is newer than we know. */
     public UndoPlan {
+        notes = Stream.concat(notes.stream(), files.notes().stream()).toList();
         if (!files.actions().isEmpty()) {
             notes =
                     Stream.concat(notes.stream(), ProxmoxRelease.hint().stream())

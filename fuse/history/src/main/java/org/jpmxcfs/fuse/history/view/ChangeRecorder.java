@@ -201,7 +201,7 @@ final class ChangeRecorder {
         Map<String, Life> lives =
                 objects.record(files, new Cause(change.number, Optional.of(change)));
         for (FileStep file : files) {
-            record(change, file, lives.getOrDefault(file.path(), new Life(0, "", "")));
+            record(change, file, lives.getOrDefault(file.path(), Life.NONE));
             change.leave(file.path(), file.after().state());
         }
     }
@@ -245,7 +245,7 @@ final class ChangeRecorder {
                 file.source().isPresent() ? ids.path(file.source().get()) : 0,
                 guest.id(),
                 guest.name(),
-                file.hasOtherLines() || (isSecondOfId && !file.isUnchanged()),
+                file.hasOtherLines() || guest.hasLostUid() || (isSecondOfId && !file.isUnchanged()),
                 change.opaquePaths.contains(file.path()));
     }
 

@@ -58,7 +58,7 @@ final class FactRecorder {
     /** Adds an object without settings, and returns its id. */
     long insertObject(ObjectKey key, String path, Cause cause) throws IOException {
         database.run(
-                "INSERT INTO objects VALUES (NULL, ?, ?, ?, '', ?, ?, 0, 0)",
+                "INSERT INTO objects VALUES (NULL, ?, ?, ?, '', ?, ?, 0, 0, '')",
                 key.kind().label(),
                 key.name(),
                 path,

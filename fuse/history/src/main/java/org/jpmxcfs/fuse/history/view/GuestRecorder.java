@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -28,6 +29,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * Follows the lives of guests: the only definition of "the same guest".
  *
  * <ul>
+ *   <li>Among the guests that have had an id, the uid decides. The other rules apply without one.
  *   <li>A recorded deletion ends a life, whatever the next guest with that id looks like.
  *   <li>An ended life continues if a configuration that it once had comes back: written by this
  *       program or a state transfer, or by anybody if no deletion was recorded.
@@ -36,8 +38,15 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * </ul>
  */
 final class GuestRecorder {
-    /** A life of a guest, by its id in the view, with its newest path and name. */
-    record Life(long id, String path, String name) {}
+    /**
+     * A life of a guest, by its id in the view, with its newest path, name and uid.
+     *
+     * @param uid empty if it has none
+     * @param hasLostUid whether the present step has removed it, which changes no setting
+     */
+    record Life(long id, String path, String name, String uid, boolean hasLostUid) {
+        static final Life NONE = new Life(0, "", "", "", false);
+    }
 
     /**
      * A life that has ended.
@@ -79,6 +88,13 @@ final class GuestRecorder {
         Map<String, Life> lives = new HashMap<>();
         if (from.isPresent()
                 && to.isPresent()
+                && isPlaceholder(living.get(), key, to.get(), cause)) {
+            Life life = replacePlaceholder(living.get(), key, to.get(), cause);
+            files.forEach(file -> lives.put(file.path(), life));
+            return lives;
+        }
+        if (from.isPresent()
+                && to.isPresent()
                 && !isReplaced(living.get(), key, from.get(), to.get(), cause)) {
             Life life = update(living.get(), key, from.get(), to.get(), cause);
             lives.put(from.get().path(), life);
@@ -99,7 +115,7 @@ final class GuestRecorder {
     Optional<Life> withId(long id, Cause cause) throws IOException {
         return database.first(
                 """
-                SELECT id, path, guest_name FROM objects
+                SELECT id, path, guest_name, uid FROM objects
                 WHERE name = ? AND kind IN ('vm', 'ct') AND until >= ? ORDER BY until DESC""",
                 GuestRecorder::life,
                 Long.toString(id),
@@ -108,7 +124,7 @@ final class GuestRecorder {
 
     private Optional<Life> living(ObjectKey key) throws IOException {
         return database.first(
-                "SELECT id, path, guest_name FROM objects WHERE name = ? AND kind = ? AND until = ?",
+                "SELECT id, path, guest_name, uid FROM objects WHERE name = ? AND kind = ? AND until = ?",
                 GuestRecorder::life,
                 key.name(),
                 key.kind().label(),
@@ -116,16 +132,43 @@ final class GuestRecorder {
     }
 
     private static Life life(DerivedDatabase.Row row) throws IOException {
-        return new Life(row.number(1), row.text(2), row.text(3));
+        return new Life(row.number(1), row.text(2), row.text(3), row.text(4), false);
     }
 
     // --- which life a configuration belongs to --------------------------------------------------
 
     private boolean isReplaced(Life life, ObjectKey key, FileStep from, FileStep to, Cause cause)
             throws IOException {
+        Optional<String> uid = definition(to.after()).uid();
+        if (uid.isPresent() && !life.uid().isEmpty()) {
+            return !uid.get().equals(life.uid())
+                    && !new GuestIdentity(definition(from.before())).isProvisional();
+        }
         return cause.isTakeover()
                 && definition(from.before()).isAnotherThan(definition(to.after()))
                 && !hasHad(life, key, to.after());
+    }
+
+    /**
+     * Whether a guest that this change has created turns out to be an earlier one. A restore adopts
+     * the uid of its backup at its end, and a copy begins with an empty file.
+     */
+    private boolean isPlaceholder(Life life, ObjectKey key, FileStep to, Cause cause)
+            throws IOException {
+        return cause.change().isPresent()
+                && database.number(
+                                "SELECT s.change FROM objects o JOIN steps s ON s.entry = o.since WHERE o.id = ?",
+                                life.id())
+                        == cause.change().get().id
+                && withUidOf(to.after(), ended(key)).isPresent();
+    }
+
+    private static Optional<Life> withUidOf(Version version, List<Ended> ended) {
+        Optional<String> uid = definition(version).uid();
+        return ended.stream()
+                .map(Ended::life)
+                .filter(life -> uid.equals(Optional.of(life.uid())))
+                .findFirst();
     }
 
     private static GuestDefinition definition(Version version) {
@@ -139,6 +182,12 @@ final class GuestRecorder {
     private Optional<Life> continuedBy(ObjectKey key, Version created, OpenChange change)
             throws IOException {
         List<Ended> ended = ended(key);
+        Optional<Life> identified = withUidOf(created, ended);
+        if (identified.isPresent()) {
+            return identified;
+        } else if (definition(created).uid().isPresent()) {
+            ended = ended.stream().filter(one -> one.life().uid().isEmpty()).toList();
+        }
         // An editor has just renamed the file, in order to create it again.
         if (!ended.isEmpty()
                 && ended.get(0).movedAwayMillis() != 0
@@ -167,13 +216,14 @@ final class GuestRecorder {
     private List<Ended> ended(ObjectKey key) throws IOException {
         return database.list(
                 """
-                SELECT o.id, o.path, o.guest_name, c.number, o.is_destroyed, o.moved_away_millis
+                SELECT o.id, o.path, o.guest_name, o.uid, c.number, o.is_destroyed, o.moved_away_millis
                 FROM objects o LEFT JOIN steps s ON s.entry = o.until
                 LEFT JOIN change_log c ON c.id = s.change
-                WHERE o.name = ? AND o.kind = ? ORDER BY o.until DESC""",
-                row -> new Ended(life(row), row.number(4), row.flag(5), row.number(6)),
+                WHERE o.name = ? AND o.kind = ? AND o.until != ? ORDER BY o.until DESC""",
+                row -> new Ended(life(row), row.number(5), row.flag(6), row.number(7)),
                 key.name(),
-                key.kind().label());
+                key.kind().label(),
+                OPEN);
     }
 
     /**
@@ -202,7 +252,12 @@ final class GuestRecorder {
         Life life =
                 continued.isPresent()
                         ? continued.get()
-                        : new Life(facts.insertObject(key, file.path(), cause), file.path(), "");
+                        : new Life(
+                                facts.insertObject(key, file.path(), cause),
+                                file.path(),
+                                "",
+                                "",
+                                false);
         if (continued.isPresent()) {
             database.run("UPDATE objects SET until = ? WHERE id = ?", OPEN, life.id());
         }
@@ -213,7 +268,23 @@ final class GuestRecorder {
         if (continued.isPresent()) {
             facts.keepAuthors(life.id(), cause.entry());
         }
-        return named(life, file.path(), after.get(key));
+        return named(life, file, after.get(key));
+    }
+
+    private Life replacePlaceholder(Life placeholder, ObjectKey key, FileStep file, Cause cause)
+            throws IOException {
+        database.run(
+                "DELETE FROM edits WHERE change = ? AND object = ?",
+                cause.change().orElseThrow().id,
+                placeholder.id());
+        database.run("DELETE FROM facts WHERE object = ?", placeholder.id());
+        database.run("DELETE FROM objects WHERE id = ?", placeholder.id());
+        Life life = begin(key, file, cause);
+        database.run(
+                "UPDATE files SET guest = ? WHERE guest = ? AND guest != 0",
+                life.id(),
+                placeholder.id());
+        return life;
     }
 
     private Life update(Life life, ObjectKey key, FileStep from, FileStep to, Cause cause)
@@ -222,7 +293,7 @@ final class GuestRecorder {
         Map<ObjectKey, ConfigObject> after = to.after().objects().orElse(before);
         record(life, before, after, cause.in(from).in(to));
         record(life, location(key, from), location(key, to), cause);
-        return named(life, to.path(), after.get(key));
+        return named(life, to, after.get(key));
     }
 
     private void end(Life life, ObjectKey key, FileStep file, Cause cause) throws IOException {
@@ -254,15 +325,22 @@ final class GuestRecorder {
         return Map.of(key, new ConfigObject(key, Map.of(GuestLife.NODE, node)));
     }
 
-    /** A guest keeps its name while its file has none: Proxmox empties it before it deletes it. */
-    private Life named(Life life, String path, ConfigObject guest) throws IOException {
+    /**
+     * A guest keeps its name while its file has none: Proxmox empties it before it deletes it. It
+     * keeps its uid while an editor has emptied the file.
+     */
+    private Life named(Life life, FileStep file, ConfigObject guest) throws IOException {
         String name = guest.setting("name").or(() -> guest.setting("hostname")).orElse(life.name());
-        Life next = new Life(life.id(), path, name);
+        GuestDefinition config = definition(file.after());
+        String uid = config.text().isEmpty() ? life.uid() : config.uid().orElse("");
+        Life next =
+                new Life(life.id(), file.path(), name, uid, uid.isEmpty() && !life.uid().isEmpty());
         if (!next.equals(life)) {
             database.run(
-                    "UPDATE objects SET path = ?, guest_name = ? WHERE id = ?",
-                    path,
+                    "UPDATE objects SET path = ?, guest_name = ?, uid = ? WHERE id = ?",
+                    file.path(),
                     name,
+                    uid,
                     life.id());
         }
         return next;

@@ -7,7 +7,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 10;
+    static final int FORMAT = 11;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -54,7 +54,8 @@ final class ViewSchema {
             -- A file with entries is one object of the kind "file", which only changes show.
             CREATE TABLE objects (
                 id INTEGER PRIMARY KEY, kind TEXT, name TEXT, path TEXT, guest_name TEXT,
-                since INTEGER, until INTEGER, is_destroyed INTEGER, moved_away_millis INTEGER);
+                since INTEGER, until INTEGER, is_destroyed INTEGER, moved_away_millis INTEGER,
+                uid TEXT);
             CREATE INDEX objects_by_name ON objects (name);
             CREATE INDEX objects_by_path ON objects (path);
 

@@ -26,6 +26,7 @@ class GuestUndoTest {
     private static final String ON_B = "nodes/b/qemu-server/103.conf";
     private static final String DISK = "nas:103/vm-103-disk-1.raw";
     private static final String STORAGE = "nfs: nas\n\tcontent images\n";
+    private static final String IDENTITY = "rtime=1,uid=aaaaabbbbbcccccddddd";
 
     private UndoBench bench;
 
@@ -348,6 +349,52 @@ class GuestUndoTest {
 
         long destruction = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
         assertEquals(List.of("vm 103 db (on a): comes back"), bench.preview(destruction));
+    }
+
+    @Test
+    void shouldKeepAnIdentityThatCameWithTheChange() throws IOException {
+        long before = bench.save(ON_A, "cores: 2\nmeta: ctime=5\n");
+        String parked = "\n[PENDING]\nmeta: uid=eeeeefffffggggghhhhh\n";
+        long bad = bench.save(ON_A, "cores: 9\nmeta: ctime=6," + IDENTITY + "\n" + parked);
+        String expected = "cores: 2\nmeta: ctime=5," + IDENTITY + "\n" + parked;
+
+        assertEquals(expected, contentOf(bench.restoration(ON_A, before, false)));
+        bench.undo(bad);
+
+        assertEquals(expected, bench.text(ON_A));
+        assertEquals(List.of(), bench.restoration("", before, true).actions());
+    }
+
+    @Test
+    void shouldGiveAGuestItsOwnUidBack() throws IOException {
+        String config = "cores: 2\nmeta: " + IDENTITY + "\n";
+        bench.save(ON_A, config);
+
+        for (String mistake : List.of("cores: 2\n", "", config.replace("aaaaa", "zzzzz"))) {
+            bench.undo(bench.save(ON_A, mistake));
+            assertEquals(config, bench.text(ON_A));
+        }
+        bench.undo(bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A)));
+        assertEquals(config, bench.text(ON_A));
+    }
+
+    @Test
+    void shouldNotBringBackAUidThatAnotherGuestHasAdopted() throws IOException {
+        String config = "cores: 2\nmeta: " + IDENTITY + "\n";
+        long before = bench.save(ON_A, config);
+        long destroyed = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(ON_A));
+        bench.save("nodes/b/qemu-server/104.conf", config);
+
+        UndoPlan plan = bench.plan(undo -> undo.of(destroyed));
+
+        assertEquals("cores: 2\n", contentOf(plan.files()));
+        assertEquals(List.of("vm 103 does not get the uid that vm 104 has"), plan.notes());
+        assertEquals("cores: 2\n", contentOf(bench.restoration("", before, false)));
+        assertEquals(config, contentOf(bench.restoration("", before, true)));
+    }
+
+    private static String contentOf(RestorationPlan plan) {
+        return Names.ofBytes(plan.actions().get(plan.actions().size() - 1).content());
     }
 
     private long migrate() throws IOException {

@@ -44,6 +44,7 @@ final class ModelCluster {
         Optional<String> pool = Optional.empty();
         Optional<String> parent = Optional.empty();
         Optional<String> lock = Optional.empty();
+        Optional<String> uid = Optional.empty();
 
         Guest(int id, Map<String, String> settings) {
             this.id = id;
@@ -85,6 +86,7 @@ final class ModelCluster {
             SortedMap<String, String> head = new TreeMap<>(active);
             parent.ifPresent(name -> head.put("parent", name));
             lock.ifPresent(name -> head.put("lock", name));
+            uid.ifPresent(it -> head.put("meta", "rtime=1,uid=" + it));
             SortedMap<String, String> pending = new TreeMap<>(chosen);
             pending.entrySet().removeAll(active.entrySet());
             active.keySet().stream()
@@ -119,6 +121,25 @@ final class ModelCluster {
         for (String name : List.of("nas", "san", "one")) {
             storages.put(name, new TreeSet<>(List.of("images")));
         }
+    }
+
+    /** Gives a uid to each guest that lacks one and differs from its file, as a save does. */
+    void identifySaved(Map<String, String> files) {
+        guests.forEach(
+                (life, guest) -> {
+                    String saved = files.get(guest.path());
+                    if (guest.uid.isEmpty()
+                            && saved != null
+                            && !saved.equals(withVolumes(guest.text()))) {
+                        guest.uid =
+                                Optional.of(
+                                        "%20s"
+                                                .formatted(Integer.toOctalString(life))
+                                                .replace(' ', 'x')
+                                                .replace('0', 'a')
+                                                .replace('1', 'b'));
+                    }
+                });
     }
 
     Optional<Guest> guest(int life) {

@@ -103,6 +103,9 @@ class UndoModelTest {
             String task = operation.task();
             operation.effect().accept(model);
             Map<String, String> before = bench.tree();
+            if (history.numbers().size() >= CHANGES / 3) { // Proxmox was upgraded
+                model.identifySaved(before);
+            }
             Map<String, String> after = model.files(random);
             if (!task.equals("storage")) {
                 after.put("storage.cfg", before.get("storage.cfg"));
@@ -219,7 +222,7 @@ class UndoModelTest {
                                         .map(item -> fact.apply(match.group(1), item)));
     }
 
-    /** A guest that stays keeps its node, its lock, its snapshots and its volumes. */
+    /** A guest that stays keeps its node, its lock, its uid, its snapshots and its volumes. */
     private static void assertRestIsKept(
             Map<String, String> before, Map<String, String> after, String story) {
         after.forEach(
@@ -237,9 +240,16 @@ class UndoModelTest {
                                 story);
                         String old = before.getOrDefault(path, text);
                         assertEquals(snapshotsIn(old), snapshotsIn(text), story);
+                        if (old.contains("uid=")) {
+                            assertEquals(uidIn(old), uidIn(text), story);
+                        }
                         assertEquals(volumesIn(old), volumesIn(text), story);
                     }
                 });
+    }
+
+    private static List<String> uidIn(String text) {
+        return text.lines().filter(line -> line.startsWith("meta: ")).toList();
     }
 
     private static Set<String> volumesIn(String text) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.past.ChangeName;
@@ -33,6 +34,8 @@ class GuestLivesTest {
     private static final String CARD = "net0: virtio=BC:24:11:00:02:00\n";
     private static final String WIKI = "memory: 512\nname: wiki\n" + CARD;
     private static final String SHOP = "memory: 512\nname: shop\n" + CARD;
+    private static final String UID = "meta: rtime=1,uid=aaaaabbbbbcccccddddd\n";
+    private static final String OTHER_UID = "meta: rtime=2,uid=eeeeefffffggggghhhhh\n";
 
     private ClusterStory story;
     private long created;
@@ -163,6 +166,80 @@ class GuestLivesTest {
                     List.of("vm 200 wiki", "vm 200 shop"),
                     new GuestFinder(database)
                             .withId(200).stream().map(GuestLife::toString).toList());
+        }
+    }
+
+    @Test
+    void shouldContinueAGuestWhoseUidARestoreAdopts() throws IOException {
+        story.later(VIM).save(PATH, WIKI + UID).later(VIM).delete(PATH);
+        story.later(story.task("ann@pve", "qmrestore 200"))
+                .save(PATH, "lock: create\n" + OTHER_UID)
+                .save("firewall/200.fw", "[OPTIONS]\nenable: 1\n")
+                .save(PATH, SHOP + OTHER_UID + "\n[PENDING]\n" + UID)
+                .save(PATH, SHOP + UID);
+
+        assertTrue(isSame(created));
+        assertEquals(
+                List.of("vm 200 shop: restored from a backup on node1, with firewall"),
+                newestWords());
+        try (HistoryView view = story.view()) {
+            assertEquals(1, view.guests().withId(200).size());
+        }
+    }
+
+    @Test
+    void shouldContinueAGuestThatIsCopiedBackWithItsUid() throws IOException {
+        story.later(VIM).save(PATH, WIKI + UID).later(VIM).delete(PATH);
+        story.later(VIM).save(PATH, "").rewrite(PATH, SHOP + UID);
+
+        assertTrue(isSame(created));
+    }
+
+    @Test
+    void shouldGoByTheUidAheadOfSettingsAndAddresses() throws IOException {
+        story.later(VIM).save(PATH, WIKI + UID);
+        story.later(VIM).cutOff().save(PATH, SHOP.replace("02:00", "02:02") + UID).takeOver();
+        assertTrue(isSame(created));
+
+        story.later(VIM).cutOff().save(PATH, WIKI + OTHER_UID).takeOver();
+        assertFalse(isSame(created));
+
+        story.later(VIM).rewrite(PATH, WIKI + UID);
+        assertTrue(isSame(created));
+
+        story.later(VIM).delete(PATH);
+        story.later(new Author(0, 0, 7, "jpmxcfs"))
+                .save(PATH, WIKI + UID.replace("aaaaa", "zzzzz"));
+        assertFalse(isSame(created));
+    }
+
+    @Test
+    void shouldShowTheLossOfAUidButNotItsArrival() throws IOException {
+        story.later(story.task("ann@pve", "vzdump 200")).save(PATH, WIKI + UID);
+        assertEquals(List.of(), newestWords());
+
+        story.later(VIM).rewrite(PATH, WIKI + UID);
+        assertEquals(List.of(), newestWords());
+
+        story.later(VIM).rewrite(PATH, WIKI);
+        assertEquals(List.of("vm 200 wiki: changed"), newestWords());
+
+        story.later(VIM).save(PATH, WIKI + OTHER_UID);
+        assertTrue(isSame(created));
+    }
+
+    private List<String> newestWords() throws IOException {
+        try (HistoryView view = story.view()) {
+            ChangeQuery all =
+                    new ChangeQuery(
+                            Subject.OfPath.EVERYTHING,
+                            ChangeFilter.ALL,
+                            Optional.empty(),
+                            Optional.empty(),
+                            true);
+            return ChangeWords.of(view.newest(all, 1).get(0)).stream()
+                    .map(ChangeWords.Line::toString)
+                    .toList();
         }
     }
 

@@ -18,6 +18,7 @@ public enum FindingCode {
     DUPLICATE_DISK("duplicate-disk", Weight.WRONG),
     DUPLICATE_MAC("duplicate-mac", Weight.WRONG),
     DUPLICATE_UUID("duplicate-uuid", Weight.WRONG),
+    DUPLICATE_UID("duplicate-uid", Weight.WRONG),
     HA_LOCAL_DISK("ha-local-disk", Weight.WRONG),
     HA_LOCAL_DEVICE("ha-local-device", Weight.WRONG),
     COROSYNC_CONF("corosync-conf", Weight.WRONG),

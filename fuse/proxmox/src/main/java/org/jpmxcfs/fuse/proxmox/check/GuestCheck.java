@@ -80,6 +80,7 @@ final class GuestCheck {
         claims.cards()
                 .forEach(mac -> note(guest, FindingCode.DUPLICATE_MAC, "network card " + mac));
         claims.uuids().forEach(uuid -> note(guest, FindingCode.DUPLICATE_UUID, "UUID " + uuid));
+        claims.uid().ifPresent(uid -> note(guest, FindingCode.DUPLICATE_UID, "uid " + uid));
         claims.hostDisks().forEach(disk -> note(guest, FindingCode.DUPLICATE_DISK, "disk " + disk));
         for (String volume : claims.volumes()) {
             Storage storage = context.storages().get(Disk.storageOf(volume));

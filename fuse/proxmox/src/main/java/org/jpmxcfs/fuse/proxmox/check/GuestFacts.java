@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -42,8 +43,13 @@ record GuestFacts(
      * @param hostDisks whole disks, by a name that is the same on every machine
      */
     record Claims(
-            Set<String> cards, Set<String> uuids, Set<String> volumes, Set<String> hostDisks) {
-        static final Claims NONE = new Claims(Set.of(), Set.of(), Set.of(), Set.of());
+            Set<String> cards,
+            Set<String> uuids,
+            Optional<String> uid,
+            Set<String> volumes,
+            Set<String> hostDisks) {
+        static final Claims NONE =
+                new Claims(Set.of(), Set.of(), Optional.empty(), Set.of(), Set.of());
     }
 
     static GuestFacts of(GuestPath guest, byte[] content) {
@@ -71,6 +77,7 @@ record GuestFacts(
                 new Claims(
                         Set.copyOf(config.networkCards()),
                         Set.copyOf(config.uuids()),
+                        config.uid(),
                         Set.copyOf(config.disks()),
                         hostDisks(devices));
         return new GuestFacts(

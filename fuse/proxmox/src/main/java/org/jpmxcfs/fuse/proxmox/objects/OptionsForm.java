@@ -1,8 +1,11 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.Field;
+import org.jpmxcfs.fuse.proxmox.GuestDefinition;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
@@ -18,6 +21,38 @@ final class OptionsForm extends BlockForm {
     OptionsForm(ObjectKey object) {
         this.object = object;
         this.reader = object.kind().isGuest() ? OptionsFile.GUEST : OptionsFile.HOST;
+    }
+
+    /** The identity of a guest is no setting. */
+    @Override
+    public Found read(List<String> lines) {
+        Found found = super.read(lines);
+        if (object.kind().isGuest()) {
+            for (Map<String, String> settings : found.objects.values()) {
+                settings.computeIfPresent(
+                        GuestIdentity.META, (name, value) -> GuestIdentity.settingsIn(value));
+                settings.remove(GuestIdentity.META, "");
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public void set(
+            List<String> lines,
+            List<String> model,
+            ObjectKey key,
+            String setting,
+            Optional<String> value) {
+        if (!object.kind().isGuest() || !setting.equals(GuestIdentity.META)) {
+            super.set(lines, model, key, setting, value);
+            return;
+        }
+        GuestIdentity identity = new GuestIdentity(new GuestDefinition(String.join("\n", lines)));
+        super.set(lines, model, key, setting, value);
+        String text = identity.writtenInto(String.join("\n", lines) + "\n");
+        lines.clear();
+        lines.addAll(List.of(text.split("\n", 0)));
     }
 
     @Override

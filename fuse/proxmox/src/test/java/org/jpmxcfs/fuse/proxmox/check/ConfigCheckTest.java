@@ -86,6 +86,22 @@ class ConfigCheckTest {
     }
 
     @Test
+    void shouldFindAUidThatTwoGuestsHaveButNotOneThatIsParked() throws Exception {
+        String meta = "meta: rtime=1,uid=aaaaabbbbbcccccddddd\n";
+
+        assertEquals(
+                List.of("guests 7001, 7009: have the same uid aaaaabbbbbcccccddddd"),
+                lines(
+                        Map.of(
+                                "nodes/berlin/qemu-server/7001.conf",
+                                meta,
+                                "nodes/berlin/qemu-server/7002.conf",
+                                "[PENDING]\n" + meta,
+                                "nodes/berlin/lxc/7009.conf",
+                                meta)));
+    }
+
+    @Test
     void shouldFindWhatIsThereTwice() throws Exception {
         String guest =
                 "net0: virtio=BC:24:11:00:00:01\nscsi0: local-lvm:vm-7001-disk-0\n"

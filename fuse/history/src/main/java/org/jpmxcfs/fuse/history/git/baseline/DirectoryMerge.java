@@ -21,9 +21,11 @@ import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.git.FileMerge;
 import org.jpmxcfs.fuse.history.git.GitCheckout;
 import org.jpmxcfs.fuse.history.git.MaskedSecrets;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 
 /**
@@ -111,6 +113,14 @@ public final class DirectoryMerge {
 
     /** Git has the common content with masks, or with secrets if someone has committed them. */
     private static boolean isSame(String path, byte[] content, byte[] common) {
+        if (GuestPath.parse(path) != null && content != null && common != null) {
+            // A first uid is no change, while another one means another guest.
+            GuestIdentity known = GuestIdentity.in(common);
+            Optional<String> uid = GuestIdentity.in(content).uid();
+            if (known.uid().isEmpty() || uid.isEmpty() || uid.equals(known.uid())) {
+                content = known.writtenInto(content);
+            }
+        }
         return ConfigVersion.isSameFile(path, content, common)
                 || (content != null && Arrays.equals(SecretSettings.masked(content), common));
     }

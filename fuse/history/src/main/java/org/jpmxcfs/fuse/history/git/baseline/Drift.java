@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.git.MaskedSecrets;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
@@ -61,6 +62,9 @@ public record Drift(List<FileDifference> files, Set<String> states) {
             return content;
         }
         byte[] filled = MaskedSecrets.filled(content, now);
+        if (GuestPath.parse(path) != null) {
+            return GuestIdentity.in(now).writtenInto(filled);
+        }
         // Nodes ignore a corosync.conf whose number is not higher than the present one.
         return path.equals(CorosyncConf.PATH) ? ConfigVersion.successor(filled, now) : filled;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.Printable;
@@ -25,6 +27,7 @@ import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -135,10 +138,62 @@ final class ActionPlanner {
         return result();
     }
 
-    private RestorationPlan result() {
+    private RestorationPlan result() throws IOException {
+        dropCopiedUids();
         // Deletions first, because a guest can only be restored if it is not configured elsewhere.
         return new RestorationPlan(
                 target, Stream.concat(deletions.stream(), actions.stream()).toList(), kept, notes);
+    }
+
+    /** Writes a guest without the uid that it would get, if another guest has that. */
+    private void dropCopiedUids() throws IOException {
+        List<Action> gaining =
+                actions.stream()
+                        .filter(it -> GuestPath.parse(it.path()) != null && it.refusal().isEmpty())
+                        .filter(it -> uid(it.wanted()).isPresent())
+                        .filter(it -> !uid(it.wanted()).equals(uid(it.present())))
+                        .toList();
+        if (gaining.isEmpty()) {
+            return;
+        }
+        Set<String> leaving =
+                Stream.concat(deletions.stream(), gaining.stream())
+                        .filter(action -> action.refusal().isEmpty())
+                        .map(Action::path)
+                        .collect(Collectors.toSet());
+        Map<String, GuestPath> owners = new HashMap<>();
+        for (GuestPath guest : GuestIds.of(now).paths()) {
+            if (!leaving.contains(guest.toString())) {
+                uid(now.readIfFile(guest.toString())).ifPresent(uid -> owners.put(uid, guest));
+            }
+        }
+        for (Action action : gaining) {
+            GuestPath guest = GuestPath.parse(action.path());
+            GuestPath owner = owners.putIfAbsent(uid(action.wanted()).orElseThrow(), guest);
+            if (owner == null || owner.id() == guest.id()) {
+                continue;
+            }
+            byte[] content =
+                    action.present()
+                            .map(GuestIdentity::in)
+                            .orElse(GuestIdentity.NONE)
+                            .writtenInto(action.content());
+            actions.set(
+                    actions.indexOf(action),
+                    new Action(action.kind(), action.path(), content, action.present()));
+            notes.add(
+                    "%s does not get the uid that %s has"
+                            .formatted(ObjectFile.keyOf(guest), ObjectFile.keyOf(owner)));
+        }
+        actions.removeIf(
+                it ->
+                        it.kind() == Kind.REPLACE
+                                && it.refusal().isEmpty()
+                                && Versions.isSame(it.present(), it.wanted()));
+    }
+
+    private static Optional<String> uid(Optional<byte[]> content) {
+        return content.flatMap(bytes -> GuestIdentity.in(bytes).uid());
     }
 
     private void addDirectories(SortedMap<String, Boolean> wanted) throws IOException {

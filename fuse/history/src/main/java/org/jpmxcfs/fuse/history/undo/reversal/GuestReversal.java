@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
@@ -79,8 +80,24 @@ public final class GuestReversal {
     }
 
     private Reversal reversal(Versions file) throws ConflictException, RefusedException {
-        Optional<byte[]> content = content(file);
+        Optional<byte[]> content = content(file).map(result -> withOwnIdentity(result, file));
         return new Reversal(content, List.copyOf(notes));
+    }
+
+    /** The present identity stays. The earlier one returns if the guest has lost it. */
+    private byte[] withOwnIdentity(byte[] result, Versions file) {
+        GuestIdentity before = file.before().map(GuestIdentity::in).orElse(GuestIdentity.NONE);
+        GuestIdentity after = file.after().map(GuestIdentity::in).orElse(GuestIdentity.NONE);
+        GuestIdentity present = file.present().map(GuestIdentity::in).orElse(before);
+        boolean wasOverwritten =
+                isUndo && present.uid().equals(after.uid()) && !before.isProvisional();
+        boolean isLost =
+                before.uid().isPresent()
+                        && !before.uid().equals(present.uid())
+                        && (present.uid().isEmpty() || wasOverwritten);
+        return isLost
+                ? before.uidWrittenInto(present.writtenInto(result))
+                : present.writtenInto(result);
     }
 
     private Optional<byte[]> content(Versions file) throws ConflictException, RefusedException {

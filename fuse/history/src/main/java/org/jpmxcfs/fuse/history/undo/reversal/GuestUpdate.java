@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
@@ -56,7 +57,17 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
 
     @Override
     public Optional<byte[]> completed(Optional<byte[]> left) {
-        return GuestSettings.read(guest, left).map(read -> withRest(read).content()).orElse(left);
+        Optional<byte[]> result =
+                GuestSettings.read(guest, left).map(read -> withRest(read).content()).orElse(left);
+        // The API cannot set a uid that the guest gets back.
+        GuestIdentity planned = identityOf(wanted);
+        return planned.uid().isEmpty() || planned.uid().equals(identityOf(present).uid())
+                ? result
+                : result.map(planned::uidWrittenInto);
+    }
+
+    private static GuestIdentity identityOf(GuestSettings settings) {
+        return GuestIdentity.in(settings.file().content().orElseThrow());
     }
 
     @Override
@@ -117,7 +128,7 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
         String name = change.name();
         return !Disk.isUnused(name)
                 && !name.startsWith(OptionsFile.RAW_PREFIX)
-                && !name.equals("meta")
+                && !name.equals(GuestIdentity.META)
                 && Stream.concat(change.before().stream(), change.after().stream())
                         .noneMatch(value -> SecretSettings.isSecret(name, value));
     }

@@ -206,6 +206,24 @@ class DriftTest {
                 paths(compare(new BaselineScope(List.of("counters"), List.of()))));
     }
 
+    @Test
+    void shouldNotCopyTheUidOfAGuest() throws IOException {
+        // given
+        String identity = "meta: uid=aaaaabbbbbcccccddddd\n";
+        node.write(GUEST, "cores: 1\n" + identity);
+        write(GUEST, "cores: 1\n");
+        write(GUEST.replace("100", "101"), "cores: 2\n" + identity);
+        BaselineScope guests = new BaselineScope(List.of("nodes/a/qemu-server"), List.of());
+
+        // when
+        carryOut(compare(guests).plan(node.files(), false));
+
+        // then
+        assertEquals("cores: 1\n" + identity, text(GUEST));
+        assertEquals("cores: 2\n", text(GUEST.replace("100", "101")));
+        assertEquals(List.of(), paths(compare(guests)));
+    }
+
     private Drift compare(BaselineScope scope) throws IOException {
         return Drift.between(
                 node.files(),

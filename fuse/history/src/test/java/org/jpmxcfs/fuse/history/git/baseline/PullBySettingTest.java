@@ -297,6 +297,49 @@ class PullBySettingTest {
         assertEquals(NONE, clone.apply());
     }
 
+    @Test
+    void shouldApplyAnEditOfAGuestThatHasOnlyGotItsUid() throws IOException {
+        clone.commit(GUEST, EDITED);
+        save(GUEST, identified(VM));
+
+        assertEquals(Set.of(GUEST), clone.apply(GUEST));
+
+        assertEquals(identified(EDITED), Clone.textOn(node, GUEST));
+        assertEquals(NONE, clone.apply(GUEST));
+        assertEquals(NONE, clone.pull());
+        assertEquals(identified(EDITED), clone.read(GUEST));
+    }
+
+    @Test
+    void shouldKnowAGuestOfAnotherHistoryByItsUid() throws IOException {
+        save(GUEST, identified(VM));
+        clone.pull();
+        clone.commit(GUEST, EDITED);
+        node.close();
+        node = StoredNode.open(root.resolve("other"));
+        save(GUEST, identified(SIMILAR));
+        clone = new Clone(clone.directory, node);
+
+        assertEquals(NONE, clone.pull());
+
+        assertEquals(identified(SIMILAR.replace("cores: 2", "cores: 16")), clone.read(GUEST));
+    }
+
+    @Test
+    void shouldNotApplyAnEditToAGuestWithAnotherUid() throws IOException {
+        save(GUEST, identified(VM));
+        clone.pull();
+        clone.commit(GUEST, identified(EDITED));
+        save(GUEST, identified(VM).replace("aaaaa", "zzzzz"));
+
+        assertThrows(IOException.class, () -> clone.apply(GUEST));
+        assertEquals(Set.of(GUEST), clone.pull());
+    }
+
+    private static String identified(String config) {
+        return config.replace("numa", "meta: rtime=1,uid=aaaaabbbbbcccccddddd\nnuma");
+    }
+
     private void edit(Edit edit, String path, String text) throws IOException {
         if (edit == Edit.COMMITTED) {
             clone.commit(path, text);

@@ -127,6 +127,18 @@ class PlanWriterTest {
         assertTrue(Files.exists(guest));
     }
 
+    @Test
+    void shouldAcceptTheIdentityThatProxmoxAddsUnlessTheGuestGetsItsOwnBack() throws IOException {
+        String saved = "cores: 1\nmeta: rtime=2,uid=eeeeefffffggggghhhhh\n";
+        String own = "cores: 1\nmeta: rtime=1,uid=aaaaabbbbbcccccddddd\n";
+
+        assertEquals(Optional.empty(), write("cores: 2\n", "cores: 1\n", saved, 0));
+        assertEquals(saved, Files.readString(guest));
+
+        assertEquals(Optional.empty(), write("cores: 2\n", own, saved, 0));
+        assertEquals(own, Files.readString(guest));
+    }
+
     @ParameterizedTest
     @CsvSource({"a, true", "b, false"})
     void shouldSendTextThatIsNotAsciiOnlyToAGuestOnThisNode(String node, boolean isSent)
