@@ -16,6 +16,9 @@ final class ApiPaths {
     private static final Subject NEW_GUEST =
             new Subject("POST /nodes/[^/]+/(?:qemu|lxc)(?:/?$|/[0-9]+/clone)");
 
+    /** Runs any requests below its node, which the log does not show. */
+    private static final String BATCH = "/nodes/[^/]+/execute";
+
     private static final List<Rule> RULES =
             List.of(
                     rule(
@@ -50,6 +53,8 @@ final class ApiPaths {
                     rule("(?:priv/)?notifications\\.cfg", "/cluster/notifications"),
                     rule("mapping/.+", "/cluster/mapping"),
                     rule("virtual-guest/cpu-models\\.conf", "/cluster/qemu"),
+                    rule("corosync\\.conf(?:\\.new)?", "/cluster/config"),
+                    rule("ceph\\.conf", "/nodes/[^/]+/ceph"),
                     rule("priv/acme/.+", "/cluster/acme"));
 
     /** Paths whose changing requests all succeed without a result. */
@@ -78,7 +83,8 @@ final class ApiPaths {
      */
     record Subject(String requests) {
         boolean fits(AccessLog.Request request) {
-            return Pattern.matches("(?:[A-Z]+ )?(?:" + requests + ")(?:/.*)?", request.text());
+            return Pattern.matches(
+                    "(?:[A-Z]+ )?(?:" + requests + "|" + BATCH + ")(?:/.*)?", request.text());
         }
     }
 

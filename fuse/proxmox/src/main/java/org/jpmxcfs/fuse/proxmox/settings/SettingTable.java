@@ -121,7 +121,7 @@ final class SettingTable {
             virtiofs[n]                 options:dirid    all     device -> mapping in option:dirid
             vmgenid                     text             tab     generated
             vmstate                     text             all     state -> storage in volume
-            vmstatestorage              text             all
+            vmstatestorage              text             all     -> storage
             watchdog                    options:model    all
 
             [ct]
@@ -162,7 +162,7 @@ final class SettingTable {
             mac_prefix                  text             all
             max_workers                 text             all
             migration                   options:type     all
-            migration_unsecure          text             tab
+            migration_unsecure          boolean          tab
             next-id                     options          all
             notify                      options          tab
             registered-tags             tags             tab
@@ -187,7 +187,7 @@ final class SettingTable {
 
             [user]
             email                       text             tab
-            enable                      text             all
+            enable                      boolean          all
             expire                      text             all
             firstname                   text             tab
             keys                        text             shell   mask=keys
@@ -195,7 +195,7 @@ final class SettingTable {
 
             [token]
             expire                      text             all
-            privsep                     text             all
+            privsep                     boolean          all
 
             [group]
             users                       set              all     -> user else empty-list
@@ -318,6 +318,7 @@ final class SettingTable {
             krbd                        boolean          tab
             lio_tpg                     text             tab
             managed-multipath           boolean          tab
+            master-pubkey               text             tab
             max-protected-backups       text             tab
             maxfiles                    text             tab
             mkdir                       boolean          tab
@@ -477,42 +478,81 @@ final class SettingTable {
             verify                      boolean          tab
 
             [notification]
+            author                      text             shell
             body                        text             secret
             disable                     boolean          all
             expression                  text             shell   -> node in expression else remove-section
+            from-address                text             shell
             header                      lines            shell   mask=header
             invert-match                boolean          shell
             mailto                      line-set         shell
-            mailto-user                 line-set         shell
+            mailto-user                 line-set         shell   -> user
             match-calendar              lines            shell
             match-field                 lines            shell   -> node in match-field else remove-section
             match-severity              lines            shell
+            method                      text             shell
             mode                        text             all
+            password                    text             secret
             port                        text             all
+            secret                      lines            secret
             server                      text             all
             target                      line-set         all
+            token                       text             secret
             url                         text             shell   mask=url-path
+            username                    text             shell
 
             [metric-server]
+            api-path-prefix             text             shell
+            bucket                      text             shell
             disable                     boolean          all
+            influxdbproto               text             shell
+            max-body-size               text             shell
             mtu                         text             all
+            organization                text             shell
+            otel-compression            text             shell
             otel-headers                text             secret
+            otel-max-body-size          text             shell
+            otel-path                   text             shell
+            otel-protocol               text             shell
+            otel-resource-attributes    text             shell
+            otel-timeout                text             shell
+            otel-verify-ssl             boolean          shell
             path                        text             all
             port                        text             all
+            proto                       text             shell
             server                      text             all
+            timeout                     text             shell
             token                       text             secret
+            verify-certificate          boolean          shell
+
+            [cpu-model]
+            flags                       text             tab
+            guest-phys-bits             text             tab
+            hidden                      boolean          tab
+            hv-vendor-id                text             tab
+            level                       text             tab
+            phys-bits                   text             tab
+            reported-model              text             tab
+
+            [pci-mapping]
+            live-migration-capable      boolean          shell
+            mdev                        boolean          shell
 
             [pci-mapping usb-mapping dir-mapping]
+            description                 text             shell
             map                         lines            shell   -> node in option:node else remove-section
             """;
 
     /** The options inside values that are booleans, in whichever setting. */
     static final String BOOLEAN_OPTIONS =
             """
-            acl allow-extension-on-regenerate backup default-to-max-lifetime detect_zeroes
-            disallow-expiry-extension enabled enforce firewall host-managed iothread keepattrs
-            link_down pre-enrolled-keys quota replicate require-expiry require-privilege-separation
-            ro scsiblock shared snapshot ssd unique
+            acl allow-extension-on-regenerate allow-subdomains backup base64 case-sensitive
+            default-to-max-lifetime deny-write detect_zeroes direct-io disallow-expiry-extension
+            enabled enforce expose-acl expose-xattr firewall foldersharing force_rw_sys freeze-fs
+            fstrim_cloned_disks fuse ha-auto-rebalance ha-rebalance-on-start hidden host-managed
+            host-tunnel iothread keep-all keepattrs keyctl legacy-igd link_down mknod nesting pcie
+            pre-enrolled-keys quota replicate require-expiry require-privilege-separation ro rombar
+            scsiblock shared snapshot ssd unique usb3 x-vga
             """;
 
     private SettingTable() {}
