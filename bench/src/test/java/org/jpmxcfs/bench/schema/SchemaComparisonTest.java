@@ -1,0 +1,95 @@
+package org.jpmxcfs.bench.schema;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import org.jpmxcfs.bench.schema.ProxmoxSchema.ApiMethod;
+import org.jpmxcfs.bench.schema.ProxmoxSchema.Property;
+import org.junit.jupiter.api.Test;
+
+/** Compares the tables with made-up releases of Proxmox. */
+class SchemaComparisonTest {
+    @Test
+    void shouldListWhatTheTablesLackOrContradict() {
+        List<Property> storage =
+                List.of(
+                        property("witness", "string", "pve-node-list"),
+                        new Property("pin", "string", "", "", true, List.of()),
+                        property("export", "boolean", ""));
+        ProxmoxSchema release =
+                new ProxmoxSchema(
+                        "99.0",
+                        List.of("quota.cfg"),
+                        Map.of("storage.cfg", storage, "quota.cfg", List.of()),
+                        List.of(
+                                new ApiMethod("PUT", "/cluster/quota/{id}", "null", List.of()),
+                                new ApiMethod("PUT", "/cluster/options", "object", List.of()),
+                                new ApiMethod(
+                                        "PUT",
+                                        "/pools",
+                                        "null",
+                                        List.of(property("quota", "integer", "")))));
+
+        assertEquals(
+                List.of(
+                        "file quota.cfg: has sections, and no ObjectKind",
+                        "file quota.cfg: is cached, and has no counter in WatchedFiles",
+                        "form storage export: is boolean, and TEXT in its row",
+                        "reference storage witness: names: node",
+                        "request PUT /cluster/options: has a result, which ApiPaths takes for a failure",
+                        "request PUT /cluster/quota/{id}: changes no file by ApiPaths",
+                        "secret storage pin: may be a secret, and its row does not say so",
+                        "setting pool quota: has no row: integer",
+                        "setting storage pin: has no row: string",
+                        "setting storage witness: has no row: string pve-node-list"),
+                linesOf(release, List.of()));
+        assertEquals(
+                List.of("setting pool quota: has no row: integer"),
+                linesOf(
+                        release,
+                        List.of("# Reviewed.", "", "(file|request) .+", "\\w+ storage .+")));
+    }
+
+    @Test
+    void shouldListNothingThatTheTablesKnow() {
+        List<Property> storage =
+                List.of(
+                        property("nodes", "string", "pve-node-list"),
+                        property("password", "string", ""),
+                        property("disable", "boolean", ""));
+        ProxmoxSchema release =
+                new ProxmoxSchema(
+                        "9.2",
+                        List.of("storage.cfg", "/lxc/"),
+                        Map.of("storage.cfg", storage),
+                        List.of(
+                                new ApiMethod(
+                                        "PUT",
+                                        "/nodes/{node}/lxc/{vmid}/config",
+                                        "null",
+                                        List.of()),
+                                new ApiMethod(
+                                        "POST",
+                                        "/cluster/config/nodes/{node}",
+                                        "object",
+                                        List.of()),
+                                new ApiMethod("POST", "/nodes/{node}/ceph/init", "null", List.of()),
+                                new ApiMethod("POST", "/nodes/{node}/execute", "array", List.of()),
+                                new ApiMethod(
+                                        "POST", "/nodes/{node}/vzdump", "string", List.of())));
+
+        assertEquals(List.of(), linesOf(release, List.of()));
+    }
+
+    private static Property property(String name, String type, String format) {
+        return new Property(name, type, format, "", false, List.of());
+    }
+
+    private static List<String> linesOf(ProxmoxSchema release, List<String> accepting) {
+        return SchemaMain.withoutAccepted(SchemaComparison.of(release), accepting).stream()
+                .map(SchemaMain::lineOf)
+                .sorted()
+                .toList();
+    }
+}
