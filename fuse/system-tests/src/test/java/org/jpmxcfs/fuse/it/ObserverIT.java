@@ -185,21 +185,9 @@ class ObserverIT {
             assertEquals(0, writer.waitFor());
         }
         List<JsonNode> history = history("--all");
-        Path live = root.resolve("live.db");
-        LiveDatabase.copy(root.resolve("lib/pve-cluster/config.db"), live);
-        observer.destroy();
-        assertEquals(0, observer.waitFor());
 
         // then
-        try (DatabaseReader theirs = DatabaseReader.openEdited(live);
-                DatabaseReader ours =
-                        DatabaseReader.openEdited(root.resolve("lib/jpmxcfs/observed/config.db"))) {
-            assertTrue(
-                    TreeDifference.of(
-                                    theirs.loadEdited(new ArrayList<>()),
-                                    ours.loadEdited(new ArrayList<>()))
-                            .isEmpty());
-        }
+        assertSameRowsAfterStopping(observer);
         int gaps = 0;
         Map<String, Integer> named = new TreeMap<>();
         for (JsonNode change : history) {
@@ -212,6 +200,40 @@ class ObserverIT {
         // Only a machine that gives the observer no time for long leaves gaps.
         System.out.printf("%d gaps, changes by program: %s%n", gaps, named);
         assertTrue(named.size() > PROGRAMS, named::toString);
+    }
+
+    @Test
+    void shouldFollowAnEnlargedFileAndARefusedRename() throws Exception {
+        // given
+        Process observer = observe();
+
+        // when: versions of pmxcfs differ in the effect of these calls
+        String calls =
+                """
+                cd /etc/pve && truncate --size=100 f g && printf abc | dd of=f conv=notrunc &&
+                mkdir -p full/entry empty && ! mv -T full empty && mkdir -p empty && touch last
+                """;
+        run("sh", "-c", calls).requireSuccess();
+        Until.holds("followed", () -> !history("last").isEmpty());
+
+        // then
+        assertSameRowsAfterStopping(observer);
+    }
+
+    private void assertSameRowsAfterStopping(Process observer) throws Exception {
+        Path live = root.resolve("live.db");
+        LiveDatabase.copy(root.resolve("lib/pve-cluster/config.db"), live);
+        observer.destroy();
+        assertEquals(0, observer.waitFor());
+        try (DatabaseReader theirs = DatabaseReader.openEdited(live);
+                DatabaseReader ours =
+                        DatabaseReader.openEdited(root.resolve("lib/jpmxcfs/observed/config.db"))) {
+            assertTrue(
+                    TreeDifference.of(
+                                    theirs.loadEdited(new ArrayList<>()),
+                                    ours.loadEdited(new ArrayList<>()))
+                            .isEmpty());
+        }
     }
 
     @Test

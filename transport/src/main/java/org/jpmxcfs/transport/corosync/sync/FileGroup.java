@@ -34,10 +34,16 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
     /** Time between two verifications, asked for by the lowest node. */
     private static final long VERIFY_NANOS = 3_600_000_000_000L;
 
+    private static final long REJOIN_DELAY_NANOS = 1_000_000_000L;
+
+    private record Rejoin(String reason, long atNanos) {}
+
     private final GroupSubmissions submissions;
     private final Verification verification;
     private final Set<GroupMember> lastSyncedMembers = new TreeSet<>(); // had the same tree
     private Transfer transfer; // null unless rows of a leader are due
+    private Rejoin rejoin; // null unless one is planned
+    private boolean isSendingRows; // in this step; changes wait, as the node may leave instead
     private boolean isQuorate;
     private int membersMin;
     private long verifyAtNanos;
@@ -52,6 +58,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
     public List<Consumer<? super FileEffects>> step(
             Consumer<? super FileGroup> input, StepTime now) {
         beginStep(now);
+        isSendingRows = false;
         input.accept(this);
         sendSubmissions();
         verification.expire(now.nanos());
@@ -112,6 +119,15 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
         }
     }
 
+    /**
+     * Plans to leave and join again, so that the members synchronise their trees. That happens a
+     * second after the last call, when a series of related changes is over, and once this node has
+     * no change in flight. Any other change of the members replaces it.
+     */
+    public void rejoinSoon(String reason) {
+        rejoin = new Rejoin(reason, now().nanos() + REJOIN_DELAY_NANOS);
+    }
+
     private void sendSubmissions() {
         if (mode().isError()) {
             submissions.answerInFlight();
@@ -120,9 +136,13 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
             submissions.refuse(Refusal.NO_QUORUM);
         } else if (mode().isError() && !mode().canRejoin()) {
             submissions.refuse(Refusal.BUSY);
-        } else if (mode() == Mode.SYNCED) {
+        } else if (mode() == Mode.SYNCED && !isSendingRows) {
             // Never in another mode: synced members would apply it before this node does.
-            submissions.send(now());
+            if (rejoin == null || now().nanos() - rejoin.atNanos < 0) {
+                submissions.send(now());
+            } else if (!submissions.hasInFlight()) {
+                leave(rejoin.reason);
+            }
         }
         submissions.expire(now());
     }
@@ -197,6 +217,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
         if (!lacked.isEmpty()) {
             Envelope update = sync(MessageType.UPDATE);
             effects.add(node -> node.sendRows(update, lacked));
+            isSendingRows = true;
         }
         // Sent even without any row, because the other members wait for it.
         sendSync(MessageType.UPDATE_COMPLETE, NOTHING);
@@ -268,6 +289,7 @@ public final class FileGroup extends ReplicatedGroup<FileEffects> {
 
     @Override
     void membersChanged(List<GroupMember> gone) {
+        rejoin = null;
         verification.membersChanged(gone, now().nanos());
         reportSeparated(gone);
     }

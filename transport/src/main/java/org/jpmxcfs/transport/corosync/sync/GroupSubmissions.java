@@ -46,6 +46,10 @@ final class GroupSubmissions {
         }
     }
 
+    boolean hasInFlight() {
+        return !tokensByCount.isEmpty();
+    }
+
     void sendUnanswered(FileChange change, StepTime now) {
         send(change, 0, now);
     }

@@ -135,6 +135,56 @@ class FileGroupTest {
     }
 
     @Test
+    void shouldRejoinASecondAfterTheLastRequest() {
+        pair();
+        step(g -> g.rejoinSoon("first"));
+        now = new StepTime(SECONDS - 1, 1000);
+        step(g -> g.rejoinSoon("second"));
+
+        now = new StepTime(SECONDS, 1001);
+        List<Call> early = step(g -> g.tick());
+        now = new StepTime(2 * SECONDS, 1002);
+        List<Call> due = step(g -> g.tick());
+
+        assertEquals(List.of(), early);
+        assertTrue(due.contains(Call.of("leave", "second", true, 0L)), due::toString);
+    }
+
+    @Test
+    void shouldFailNoCallerForAPlannedRejoin() {
+        pair();
+        step(g -> g.rejoinSoon("planned"));
+        byte[] inFlight = changes(step(g -> g.submit(5, CHANGE))).get(0);
+        now = new StepTime(SECONDS, 1001);
+
+        List<Call> held = step(g -> g.submit(6, CHANGE));
+        List<Call> left = step(g -> g.receive(SELF, inFlight));
+        step(g -> g.join(SELF));
+        step(g -> g.changeMembers(List.of(SELF, LOW), List.of(SELF)));
+        List<Call> back = synchronise(tree, tree);
+
+        assertEquals(List.of(), held);
+        assertEquals(Call.of("apply", SELF, 1000, CHANGE, 5L), left.get(0));
+        assertEquals(new Leave(true, 0), leave(left));
+        assertEquals(1, changes(back).size());
+        assertEquals(Mode.SYNCED, group.mode());
+    }
+
+    @Test
+    void shouldHoldChangesBackWhileALeaderMayLeaveInsteadOfSendingRows() {
+        quorate();
+        step(g -> g.join(SELF));
+        step(g -> g.changeMembers(List.of(SELF, LOW), List.of(SELF)));
+        step(g -> g.submit(5, CHANGE));
+
+        List<Call> led = synchronise(newer, tree);
+        List<Call> next = deliver(SELF, complete());
+
+        assertEquals(List.of(), changes(led));
+        assertEquals(1, changes(next).size());
+    }
+
+    @Test
     void shouldLetOnlySoManyChangesBeUnderWay() {
         alone();
         int limit = FileGroup.IN_FLIGHT_MAX;

@@ -1,5 +1,7 @@
 package org.jpmxcfs.transport.corosync.sync;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +15,7 @@ import org.jpmxcfs.transport.corosync.wire.TreeIndex;
 import org.jpmxcfs.transport.corosync.wire.WireRow;
 
 /** Carries out what a group asks for, on a tree in memory. */
-final class GroupShell implements FileEffects {
+public final class GroupShell implements FileEffects {
     private final FileGroup group;
     private final MemoryTree tree;
     private final List<byte[]> sent = new ArrayList<>();
@@ -22,13 +24,13 @@ final class GroupShell implements FileEffects {
     private Consumer<? super FileGroup> answer; // to the last effect, if it has one
     private int leaves;
 
-    GroupShell(FileGroup group, MemoryTree tree) {
+    public GroupShell(FileGroup group, MemoryTree tree) {
         this.group = group;
         this.tree = tree;
     }
 
     /** Takes an input and all that follows from it on this node. */
-    void step(Consumer<? super FileGroup> input, StepTime now) {
+    public void step(Consumer<? super FileGroup> input, StepTime now) {
         Consumer<? super FileGroup> next = input;
         while (next != null) {
             answer = null;
@@ -38,7 +40,7 @@ final class GroupShell implements FileEffects {
     }
 
     /** What was sent so far. */
-    List<byte[]> sent() {
+    public List<byte[]> sent() {
         return sent;
     }
 
@@ -55,7 +57,7 @@ final class GroupShell implements FileEffects {
         return notes;
     }
 
-    int leaves() {
+    public int leaves() {
         return leaves;
     }
 
@@ -72,7 +74,9 @@ final class GroupShell implements FileEffects {
     @Override
     public void sendRows(Envelope update, List<Long> inodes) {
         for (long inode : inodes) {
-            sent.add(update.with(tree.row(inode).encode()).encode());
+            WireRow row = tree.row(inode);
+            assertEquals(row.size(), row.data().length, "pmxcfs crashes at a row without content");
+            sent.add(update.with(row.encode()).encode());
         }
     }
 

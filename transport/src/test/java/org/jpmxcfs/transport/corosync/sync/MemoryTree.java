@@ -23,6 +23,14 @@ import org.jpmxcfs.transport.corosync.wire.WireRow;
  * answers is 0 or more, or the negative errno of the original.
  */
 public final class MemoryTree {
+    /** The versions of pmxcfs whose rules differ. */
+    public enum Rules {
+        /** Up to 9.1.6, as in the recordings. Older versions of jpmxcfs have them too. */
+        OLD,
+        /** From 9.1.7 on. */
+        NEW
+    }
+
     static final int EACCES = 13;
     static final int EEXIST = 17;
     static final int ENOENT = 2;
@@ -39,15 +47,21 @@ public final class MemoryTree {
     private final Map<String, Long> children = new HashMap<>();
     private final Map<Long, Integer> childCounts = new HashMap<>();
     private final RowDigests digests;
+    private final Rules rules;
     private int writer; // of the change that is being applied
     private long mtime;
 
     /** What a path leads to. */
     private record Place(WireRow parent, String name, WireRow row, int errno) {}
 
-    /** An empty tree. */
+    /** An empty tree with the old rules. */
     public MemoryTree(long version, int rootWriter, long rootMtime) {
-        WireRow root = WireRow.root(version, rootWriter, rootMtime);
+        this(Rules.OLD, WireRow.root(version, rootWriter, rootMtime));
+    }
+
+    /** An empty tree. */
+    public MemoryTree(Rules rules, WireRow root) {
+        this.rules = rules;
         rows.put(0L, root);
         digests = new RowDigests(root);
     }
@@ -141,8 +155,8 @@ public final class MemoryTree {
             return row == null ? -ENOENT : -ENOTDIR;
         }
         int end = (int) c.offset() + c.data().length;
-        // A file without content gets the size that it is asked for, and content only with bytes.
-        boolean hasContent = row.data().length > 0;
+        // Old rules: a file without content gets the requested size, and content only with bytes.
+        boolean hasContent = rules == Rules.NEW || row.data().length > 0;
         int size = hasContent && !c.cuts() ? Math.max(end, row.size()) : end;
         byte[] data = hasContent || c.data().length > 0 ? Arrays.copyOf(row.data(), size) : NOTHING;
         System.arraycopy(
@@ -207,10 +221,14 @@ public final class MemoryTree {
         if (place.errno != 0) {
             return -place.errno;
         }
-        if (place.row != null && hasChildren(place.row)) {
+        if (rules == Rules.NEW && from.equals(place.row)) {
+            return 0;
+        }
+        if ((place.row != null && hasChildren(place.row))
+                || (rules == Rules.NEW && hasChildren(from))) {
             return -ENOTEMPTY;
         }
-        // What is in the way goes before it is known whether the rest is allowed.
+        // Old rules: what is in the way goes before it is known whether the rest is allowed.
         remove(place.row);
         if (hasChildren(from)) {
             return -ENOTEMPTY;

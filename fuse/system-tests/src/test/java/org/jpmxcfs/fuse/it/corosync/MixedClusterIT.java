@@ -1,16 +1,22 @@
 package org.jpmxcfs.fuse.it.corosync;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jpmxcfs.fuse.it.ConstantReaders;
+import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +60,65 @@ class MixedClusterIT {
             assertEquals(
                     Files.readString(peer.path(".clusterlog")),
                     Files.readString(own.path(".clusterlog")));
+        }
+    }
+
+    /** Holds beside every version of pmxcfs, although they differ in the effect of these calls. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldKeepOneTreeAfterAnEnlargedFileAndARefusedRename(int ownId) throws Exception {
+        try (MixedCluster cluster = MixedCluster.of(MixedClusterIT.class, COUNT, 0)) {
+            // given
+            cluster.replace(ownId, true);
+            CorosyncNode own = (CorosyncNode) cluster.nodes().get(ownId - 1);
+            GroupNode peer = cluster.nodes().get(COUNT - 1);
+
+            // when: pmxcfs 9.1.6 crashes if it has to read or to send one of these files
+            CommandRun.of("truncate", "--size=100", "" + peer.path("f"), "" + peer.path("g"))
+                    .requireSuccess();
+
+            // then
+            requireEqualAfterRejoin(cluster, own, "WRITE g");
+
+            // when
+            Files.write(peer.path("g"), new byte[] {1, 2, 3}, StandardOpenOption.WRITE);
+            Files.write(peer.path("f"), new byte[] {1, 2, 3}, StandardOpenOption.WRITE);
+            Files.createFile(peer.path("h"));
+            try (RandomAccessFile file = new RandomAccessFile(peer.path("h").toFile(), "rw")) {
+                file.setLength(100);
+                file.write(new byte[] {1, 2, 3});
+            }
+
+            // then
+            requireEqualAfterRejoin(cluster, own, "WRITE h");
+            cluster.awaitEqual("after the short writes");
+
+            // when
+            Files.createDirectories(peer.path("full/entry"));
+            Files.createDirectory(peer.path("empty"));
+            assertThrows(
+                    IOException.class,
+                    () -> Files.move(peer.path("full"), peer.path("empty"), ATOMIC_MOVE));
+
+            // then
+            requireEqualAfterRejoin(cluster, own, "RENAME full to empty");
+            Files.createDirectories(peer.path("empty/moved"));
+            cluster.awaitEqual("after the refused rename");
+        }
+    }
+
+    /** A verification repairs what it finds, so the logs must show that it has found nothing. */
+    private static void requireEqualAfterRejoin(
+            MixedCluster cluster, CorosyncNode own, String change) throws IOException {
+        Until.holds("a rejoin", () -> own.daemon().foregroundErr().contains("effect of " + change));
+        cluster.awaitWhole();
+        cluster.requireVerified();
+        String log = own.daemon().foregroundErr();
+        assertFalse(log.contains("superseded"), log);
+        for (GroupNode node : cluster.nodes()) {
+            if (node instanceof PeerDaemon peer) {
+                assertFalse(peer.output().contains("wrong checksum"), peer.output());
+            }
         }
     }
 

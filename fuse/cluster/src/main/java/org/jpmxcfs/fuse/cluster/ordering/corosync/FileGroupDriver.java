@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cluster.ordering.corosync.FollowedTree.Applied;
+import org.jpmxcfs.fuse.cluster.ordering.corosync.FollowedTree.Divergence;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * out the effects, under one lock: a submitting thread sends by itself, and the thread of the group
  * applies. Nothing here waits for a peer or a disk.
  */
-final class FileGroupDriver extends GroupDriver<FileGroup> {
+class FileGroupDriver extends GroupDriver<FileGroup> {
     private static final Logger LOG = LoggerFactory.getLogger(FileGroupDriver.class);
 
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -62,6 +64,7 @@ final class FileGroupDriver extends GroupDriver<FileGroup> {
     volatile boolean isFull; // the disk, so that this node cannot take part
     private boolean isClosed; // guarded by this
     private boolean hasLeft; // permanently, as the cluster uses another engine; guarded by this
+    private boolean isLeaving; // so the remaining changes of a step are skipped; guarded by this
     private final Map<Long, Caller> callers = new ConcurrentHashMap<>(); // by their tokens
 
     FileGroupDriver(
@@ -79,7 +82,7 @@ final class FileGroupDriver extends GroupDriver<FileGroup> {
 
     Outcome submit(List<FileChange> changes, Author by) {
         List<Long> tokens = new ArrayList<>();
-        CompletableFuture<Outcome> last = null;
+        CompletableFuture<Outcome> last = CompletableFuture.completedFuture(Outcome.done());
         for (FileChange change : changes) {
             long token = lastToken.incrementAndGet();
             last = new CompletableFuture<>();
@@ -260,21 +263,32 @@ final class FileGroupDriver extends GroupDriver<FileGroup> {
             } else {
                 tree.sparse.clear(); // no row can say that: the zeros are content from now on
                 link.drop();
-                processNext(group -> group.sendFailed(0));
+                processNext(group -> group.fail(Mode.LEAVE, "a member needs an enlarged file"));
             }
         }
 
         @Override
         public void apply(GroupMember from, int seconds, FileChange change, long token) {
+            if (isLeaving) {
+                answer(token, Outcome.refused(Refusal.TIMED_OUT));
+                return;
+            }
             Caller caller = callers.get(token); // null for a change of another node
             Author by = caller == null ? Author.UNKNOWN : caller.by;
-            Outcome outcome = followed.apply(from.nodeId(), seconds, by, change);
+            Applied applied = followed.apply(from.nodeId(), seconds, by, change);
+            Outcome outcome = applied.outcome();
             LOG.debug("node {}: {}: {}", from.nodeId(), change, outcome);
             answer(token, outcome);
             if (outcome.isDone() && tree.isSealed()) {
                 hasLeft = true; // what follows in this order has no effect on any node
                 link.drop();
                 abandonCallers();
+            } else if (applied.divergence() != Divergence.NONE && group.members().size() > 1) {
+                String reason = "versions of pmxcfs differ in the effect of " + change;
+                // Applying more could put this tree ahead of changes that others acknowledge.
+                isLeaving = applied.divergence() == Divergence.STRUCTURE;
+                processNext(
+                        isLeaving ? g -> g.fail(Mode.LEAVE, reason) : g -> g.rejoinSoon(reason));
             }
         }
 
@@ -368,6 +382,7 @@ final class FileGroupDriver extends GroupDriver<FileGroup> {
 
         @Override
         public void leave(String reason, boolean rejoins, long pauseNanos) {
+            isLeaving = false;
             link.drop();
             if (rejoins) {
                 LOG.warn("leaving the cluster's group, and joining it again: {}", reason);

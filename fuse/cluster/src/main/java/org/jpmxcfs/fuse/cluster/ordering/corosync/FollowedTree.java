@@ -6,12 +6,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
-import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
@@ -27,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies changes to the tree of this node in the order of its Corosync group. A change has the
- * same effect as in pmxcfs, even if the rules of this tree differ. Otherwise the trees of the nodes
- * would differ, and the next synchronisation would replace one of them.
+ * same effect as in pmxcfs 9.1.7 and later. No message tells the version of a member, so each
+ * result says whether an older one may have another tree now.
  *
  * <p>Ordered changes become entries of this node's own journal; their indexes have a meaning on
  * this node only. Not thread-safe.
@@ -36,7 +35,6 @@ import org.slf4j.LoggerFactory;
 final class FollowedTree {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedTree.class);
     private static final String SYNCHRONISATION = "synchronisation";
-    private static final String TARGET_REMOVED = "pmxcfs removes the target of a rename it refuses";
     private static final String TRUNCATED = "pmxcfs cuts a file behind what it writes";
     private static final int NAMED_MAX = 50;
     private static final int FILLERS_MAX = 1_000; // take some milliseconds
@@ -48,6 +46,17 @@ final class FollowedTree {
 
     /** The root and corosync.conf: the tree of a node that was in no cluster. */
     private static final int FIRST_TREE_COUNT = 2;
+
+    /** How a change leaves the tree of pmxcfs 9.1.6, or of an older jpmxcfs, unlike this one. */
+    enum Divergence {
+        NONE,
+        /** In the content of one file. Later changes still have the same outcomes and versions. */
+        CONTENT,
+        /** In its entries or its version, so that later changes may have other outcomes. */
+        STRUCTURE
+    }
+
+    record Applied(Outcome outcome, Divergence divergence) {}
 
     private final Journal journal;
     private final GroupState tree;
@@ -67,60 +76,53 @@ final class FollowedTree {
      * @param by author on that node
      * @throws UncheckedIOException if it cannot be stored
      */
-    public Outcome apply(int node, int seconds, Author by, FileChange change) {
+    public Applied apply(int node, int seconds, Author by, FileChange change) {
         history.messageReceived(root(), System.nanoTime());
         Optional<Mutation> mutation = ChangeMutations.of(change);
         if (mutation.isEmpty()) {
-            return Outcome.refused(Refusal.INVALID);
+            return new Applied(Outcome.refused(Refusal.INVALID), Divergence.NONE);
         }
-        Function<Mutation, Outcome> applier = next -> append(node, seconds, by, next);
+        Supplier<Outcome> applier = () -> append(node, seconds, by, mutation.get());
         if (mutation.get() instanceof Mutation.Rename rename) {
             return rename(applier, rename);
         }
         return change.kind() == FileChange.Kind.WRITE
-                ? write(applier, change, mutation.get())
-                : applier.apply(mutation.get());
+                ? write(applier, change)
+                : new Applied(applier.get(), Divergence.NONE);
     }
 
-    private Outcome rename(Function<Mutation, Outcome> applier, Mutation.Rename rename) {
-        long taken = tree.targetRemovedBy(rename);
-        Outcome outcome = applier.apply(rename);
-        if (taken != 0 && !outcome.isDone()) {
-            // pmxcfs removes the target before it checks whether the rename is allowed. That
-            // changes the tree, but not its version.
-            WireRow root = root();
-            TreeIndex target = tree.storedIndex().without(taken, root);
-            append(0, begun(root.writer(), root.version(), TARGET_REMOVED));
-            append(0, new Transfer.Dropped(new long[] {taken}));
-            append(0, committed(target));
+    private Applied rename(Supplier<Outcome> applier, Mutation.Rename rename) {
+        if (rename.from().equals(rename.to()) && tree.find(rename.from()) != 0) {
+            // Not journaled: as an entry it counts a version, which old journals rely on.
+            return new Applied(Outcome.done(), Divergence.STRUCTURE);
         }
-        return outcome;
+        // Older versions remove the target before they find that the source has entries.
+        Outcome outcome = applier.get();
+        boolean isTargetLost = outcome.refusal() == Refusal.NOT_EMPTY && tree.isLeaf(rename.to());
+        return new Applied(outcome, isTargetLost ? Divergence.STRUCTURE : Divergence.NONE);
     }
 
-    // In pmxcfs a write without bytes can give an empty file a size, but no content.
-    private Outcome write(
-            Function<Mutation, Outcome> applier, FileChange write, Mutation mutation) {
-        Location at = ChangeMutations.location(write.path()).orElseThrow();
-        long inode = tree.find(at);
+    // Older versions enlarge an empty file without content, and its next write sets the size anew.
+    private Applied write(Supplier<Outcome> applier, FileChange write) {
+        long inode = tree.find(ChangeMutations.location(write.path()).orElseThrow());
         boolean hasData = write.data().length > 0;
         boolean wasSparse = tree.sparse.contains(inode);
-        boolean isSparseResize =
-                !hasData && (wasSparse || (write.offset() > 0 && isEmptyFile(inode)));
-        Outcome outcome =
-                applier.apply(
-                        isSparseResize ? new Mutation.Truncate(at, write.offset()) : mutation);
+        boolean isSparse = !hasData && write.offset() > 0 && (wasSparse || isEmptyFile(inode));
+        Outcome outcome = applier.get();
         if (!outcome.isDone()) {
-            return outcome;
+            return new Applied(outcome, Divergence.NONE);
         }
-        if (isSparseResize && write.offset() > 0) {
+        if (isSparse) {
             tree.sparse.add(inode);
         } else {
             tree.sparse.remove(inode);
         }
-        if (hasData && (wasSparse || write.cuts())) {
+        if (hasData && write.cuts()) {
             truncateAfter(write, inode);
         }
-        return outcome;
+        long end = write.offset() + write.data().length;
+        boolean differs = isSparse || (wasSparse && tree.row(inode).size() > end);
+        return new Applied(outcome, differs ? Divergence.CONTENT : Divergence.NONE);
     }
 
     private boolean isEmptyFile(long inode) {

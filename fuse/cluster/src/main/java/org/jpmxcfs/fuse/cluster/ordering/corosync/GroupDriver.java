@@ -29,8 +29,13 @@ abstract class GroupDriver<G extends ReplicatedGroup<?>> {
      */
     GroupDriver(G group, String groupName, Runnable wake) {
         this.group = group;
-        this.link = new GroupLink(this, groupName);
+        this.link = newLink(groupName);
         this.wake = wake;
+    }
+
+    /** Overridden by the simulation, which has no Corosync. */
+    GroupLink newLink(String groupName) {
+        return new GroupLink(this, groupName);
     }
 
     /** Carries one input out, with the lock held. */

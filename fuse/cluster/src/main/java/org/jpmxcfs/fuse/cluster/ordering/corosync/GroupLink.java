@@ -17,7 +17,7 @@ import org.jpmxcfs.transport.corosync.wire.GroupMember;
  * delivers nothing any more, and its unsent messages are discarded. Guarded by the lock of its
  * driver, but for the methods of the engine's thread, which take it themselves.
  */
-final class GroupLink {
+class GroupLink {
     private static final long SEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -21,7 +21,6 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
-import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.OverwrittenChange;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -39,7 +38,6 @@ import org.jpmxcfs.transport.corosync.wire.WireRow;
  */
 final class GroupState {
     private static final byte[] NOTHING = {};
-    private static final String LOCKS = TreePaths.LOCKS + "/";
 
     private final Materializer materializer;
     private final ClaimLedger ledger;
@@ -47,18 +45,18 @@ final class GroupState {
     private final BooleanSupplier isOwnEnginePossible;
 
     /**
-     * Inodes of files that have a size but no content in pmxcfs, which creates one when an empty
-     * file is truncated to a length; some may no longer be in the tree. This tree stores the zeros
-     * that readers see; indexes and checksums must not count them. Forgotten when the daemon ends,
-     * as pmxcfs forgets the size.
+     * Inodes of empty files that were enlarged and not written since; some may no longer be in the
+     * tree. This tree stores their zeros. pmxcfs 9.1.6 has no content for them, and crashes if it
+     * has to send such a row. So indexes and checksums omit the zeros, until a synchronisation
+     * transfers the row. Forgotten when the daemon ends, as that pmxcfs forgets the size.
      */
     final Set<Long> sparse = new HashSet<>();
 
     /**
      * The messages by which this node requests a change from its group.
      *
-     * @param changes in their order; the caller gets the outcome of the last
-     * @param refusal why nothing is sent; null if something is
+     * @param changes in their order; the caller gets the outcome of the last, or success for none
+     * @param refusal why the request fails unsent; null if it does not
      */
     record Request(List<FileChange> changes, Refusal refusal) {
         static Request of(FileChange... changes) {
@@ -200,24 +198,10 @@ final class GroupState {
         return entry == null ? 0 : entry.inode();
     }
 
-    /**
-     * The inode that pmxcfs removes from its tree although it refuses the rename, because it finds
-     * too late that the source has entries; 0 for none. Call this before the rename is applied.
-     */
-    long targetRemovedBy(Mutation.Rename rename) {
-        Tree tree = materializer.tree();
-        Attributes source = tree.find(rename.from());
-        Attributes target = tree.find(rename.to());
-        boolean isRemoved =
-                source != null
-                        && target != null
-                        && source.inode() != target.inode()
-                        && source.inode() != 0
-                        && hasEntries(tree, source)
-                        && !hasEntries(tree, target)
-                        && !rename.from().path().startsWith(LOCKS)
-                        && !tree.isSealed();
-        return isRemoved ? target.inode() : 0;
+    /** Whether a file or an empty directory is at a path. */
+    boolean isLeaf(Location at) {
+        Attributes entry = materializer.tree().find(at);
+        return entry != null && !hasEntries(materializer.tree(), entry);
     }
 
     /** Whether the cluster has decided that another engine orders the next change. */

@@ -43,8 +43,7 @@ record RequestTranslator(Tree tree) {
         return Request.refused(Refusal.INVALID); // Corosync has messages of its own for the others
     }
 
-    // Growth is sent as a write of zeros: an empty file that pmxcfs extends gets a size, no
-    // content.
+    // Growth is sent as a write of zeros: pmxcfs 9.1.6 enlarges an empty file without content.
     private Request truncate(Mutation.Truncate mutation) {
         int size = sizeOf(mutation.at());
         long growth = mutation.size() - size;
@@ -57,13 +56,17 @@ record RequestTranslator(Tree tree) {
                                 : FileChange.write(path, mutation.size(), NOTHING, true));
     }
 
-    // A rename that would be refused is never sent: pmxcfs removes the target before it refuses.
+    // pmxcfs 9.1.6 removes the target of a rename that it refuses, and can crash at a rename of an
+    // entry onto itself. Neither is sent.
     private Request rename(Mutation.Rename mutation) {
         String from = tree.pathOf(mutation.from());
         String to = tree.pathOf(mutation.to());
         Refusal refusal =
                 from == null || to == null ? Refusal.NOT_FOUND : refusal(mutation, from, to);
-        return refusal == null ? Request.of(FileChange.rename(from, to)) : Request.refused(refusal);
+        if (refusal != null) {
+            return Request.refused(refusal);
+        }
+        return from.equals(to) ? Request.of() : Request.of(FileChange.rename(from, to));
     }
 
     private Refusal refusal(Mutation.Rename mutation, String from, String to) {

@@ -2,25 +2,28 @@ package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
+import org.jpmxcfs.fuse.cluster.ordering.corosync.FollowedTree.Applied;
+import org.jpmxcfs.fuse.cluster.ordering.corosync.FollowedTree.Divergence;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.corosync.sync.MemoryTree;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
-import org.jpmxcfs.transport.corosync.wire.WireRow;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real tree beside one that follows the rules of pmxcfs to the letter. */
+/** The real tree beside one that follows the rules of pmxcfs 9.1.7 to the letter. */
 class FollowedTreeTest {
     private static final int CHANGES = 4_000;
     private static final int SECONDS = 1_700_000_000;
@@ -57,8 +60,7 @@ class FollowedTreeTest {
                         new JoiningTree(node.data(), node.journal, node.materializer),
                         () -> false);
         tree = new FollowedTree(node.journal, state);
-        WireRow root = state.row(0);
-        twin = new MemoryTree(root.version(), root.writer(), root.mtime());
+        twin = new MemoryTree(MemoryTree.Rules.NEW, state.row(0));
         for (String path :
                 List.of(
                         "priv",
@@ -79,23 +81,30 @@ class FollowedTreeTest {
     }
 
     @Test
-    void shouldBecomeWhatThatOfPmxcfsBecomes() {
+    void shouldBecomeWhatThatOfPmxcfsBecomesAndSayWhereAnOlderOneDiffers() {
         // given
         long seed = TestSeed.get();
         Random random = new Random(seed);
+        MemoryTree older = MemoryTree.of(twin.rows());
 
         // when
         for (int i = 0; i < CHANGES; i++) {
             FileChange change = change(random);
             boolean isDone = twin.apply(1 + i % 3, SECONDS + i, change) >= 0;
-            Outcome outcome = tree.apply(1 + i % 3, SECONDS + i, Author.UNKNOWN, change);
+            older.apply(1 + i % 3, SECONDS + i, change);
+            Applied applied = tree.apply(1 + i % 3, SECONDS + i, Author.UNKNOWN, change);
 
             // then
             String what = "seed " + seed + ", change " + i + ": " + change;
-            assertEquals(isDone, outcome.isDone(), what);
-            assertEquals(twin.index(), state.index(), what);
+            assertEquals(isDone, applied.outcome().isDone(), what);
+            assertEquals(twin.index(), state.storedIndex(), what);
+            if (!older.index().equals(state.index())) {
+                assertNotEquals(Divergence.NONE, applied.divergence(), what);
+                state.sparse.clear();
+                older = MemoryTree.of(twin.rows());
+            }
         }
-        assertArrayEquals(twin.checksum(), state.checksum().get(), "seed " + seed);
+        assertArrayEquals(older.checksum(), state.checksum().get(), "seed " + seed);
     }
 
     @Test
@@ -116,27 +125,62 @@ class FollowedTreeTest {
     }
 
     @Test
-    void shouldGiveAnEmptyFileThatIsCutToALengthASizeAndNoContent() {
+    void shouldKeepTheZerosOfAnEmptyFileThatIsEnlarged() {
         // given
         apply(FileChange.create("f"));
 
         // when
-        apply(FileChange.write("f", 100, new byte[0], true));
+        Divergence enlarged = apply(FileChange.write("f", 100, new byte[0], true));
+        Divergence written = apply(FileChange.write("f", 1, new byte[] {7}, false));
+        Divergence rewritten = apply(FileChange.write("f", 1, new byte[] {8}, false));
 
         // then
-        WireRow row = twin.row(twin.index().inode(twin.index().count() - 1));
-        assertEquals(100, row.size());
-        assertEquals(0, row.data().length);
+        assertEquals(Divergence.CONTENT, enlarged);
+        assertEquals(Divergence.CONTENT, written);
+        assertEquals(Divergence.NONE, rewritten);
+        assertEquals(100, node.materializer.tree().find("f").size());
         assertEquals(twin.index(), state.index());
         assertArrayEquals(twin.checksum(), state.checksum().get());
-        assertEquals(100, node.materializer.tree().find("f").size());
+    }
 
-        // when it gets a content, which ends where that ends
-        apply(FileChange.write("f", 1, new byte[] {7}, false));
+    @Test
+    void shouldKeepTheTargetOfARefusedRename() {
+        // given
+        apply(FileChange.makeDirectory("empty"));
+
+        // when
+        Divergence ontoEmpty = apply(FileChange.rename("nodes", "empty"));
+        Divergence ontoFull = apply(FileChange.rename("nodes", "priv"));
+        Divergence ontoNothing = apply(FileChange.rename("nodes", "missing"));
 
         // then
-        assertEquals(2, node.materializer.tree().find("f").size());
+        assertEquals(Divergence.STRUCTURE, ontoEmpty);
+        assertEquals(Divergence.NONE, ontoFull);
+        assertEquals(Divergence.NONE, ontoNothing);
+        assertTrue(node.materializer.tree().find("empty").isDirectory());
         assertEquals(twin.index(), state.index());
+    }
+
+    @Test
+    void shouldNotJournalARenameOntoItselfWhoseEntryStillCountsAVersion() {
+        // given
+        apply(FileChange.create("nodes/f"));
+        long lastIndex = node.lastIndex();
+        long version = state.index().version();
+
+        // when
+        Divergence divergence = apply(FileChange.rename("nodes/f", "nodes//f"));
+
+        // then
+        assertEquals(Divergence.STRUCTURE, divergence);
+        assertEquals(lastIndex, node.lastIndex());
+        assertEquals(twin.index(), state.index());
+
+        // when an old journal, or an older Raft member, has such an entry
+        node.submit(new Mutation.Rename(Location.of("nodes/f"), Location.of("nodes/f")));
+
+        // then
+        assertEquals(version + 1, state.index().version());
     }
 
     @Test
@@ -153,10 +197,11 @@ class FollowedTreeTest {
         assertEquals(twin.index(), state.index());
     }
 
-    private void apply(FileChange change) {
-        assertTrue(twin.apply(1, SECONDS, change) >= 0, change::toString);
-        Outcome outcome = tree.apply(1, SECONDS, Author.UNKNOWN, change);
-        assertTrue(outcome.isDone(), () -> change + ": " + outcome);
+    private Divergence apply(FileChange change) {
+        boolean isDone = twin.apply(1, SECONDS, change) >= 0;
+        Applied applied = tree.apply(1, SECONDS, Author.UNKNOWN, change);
+        assertEquals(isDone, applied.outcome().isDone(), () -> change + ": " + applied);
+        return applied.divergence();
     }
 
     // Names of guests are files: pmxcfs loses sight of a guest where they are not.

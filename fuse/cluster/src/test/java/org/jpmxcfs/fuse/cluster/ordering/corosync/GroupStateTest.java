@@ -88,17 +88,15 @@ class GroupStateTest {
     }
 
     @Test
-    void shouldKnowWhatPmxcfsTakesAwayInARenameThatItRefuses() {
+    void shouldSendNothingForARenameOfAFileOntoItself() {
         // given
-        node.makeDirectory("full");
-        node.create("full/f");
-        node.makeDirectory("empty");
-        long empty = node.materializer.tree().find("empty").inode();
+        node.create("f");
+
+        // when
+        Request request = state.request(new Mutation.Rename(Location.of("f"), Location.of("f")));
 
         // then
-        assertEquals(empty, targetRemovedBy("full", "empty"));
-        assertEquals(0, targetRemovedBy("empty", "full"));
-        assertEquals(0, targetRemovedBy("full", "missing"));
+        assertEquals(Request.of(), request);
     }
 
     @Test
@@ -133,10 +131,6 @@ class GroupStateTest {
         assertArrayEquals(row.digest(), state.index().digest(2));
         assertArrayEquals(state.row(0).digest(), state.index().digest(0));
         assertArrayEquals(StateCut.digestOf(node.materializer.tree()), state.checksum().get());
-    }
-
-    private long targetRemovedBy(String from, String to) {
-        return state.targetRemovedBy(new Mutation.Rename(Location.of(from), Location.of(to)));
     }
 
     private Refusal refusal(String from, String to) {
