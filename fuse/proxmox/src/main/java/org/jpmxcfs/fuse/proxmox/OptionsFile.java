@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.log.model.Names;
 
 /**
@@ -68,6 +70,19 @@ public enum OptionsFile {
                 : Optional.empty();
     }
 
+    /**
+     * Whether each line of a setting counts, and not only the last. An unknown one may be a list.
+     */
+    public boolean mayRepeat(String setting) {
+        List<ObjectKind> kinds =
+                this == GUEST
+                        ? List.of(ObjectKind.VM, ObjectKind.CONTAINER)
+                        : List.of(ObjectKind.DATACENTER, ObjectKind.NODE);
+        return setting.equals("description")
+                || setting.startsWith(RAW_PREFIX)
+                || kinds.stream().allMatch(kind -> Schema.find(kind, setting).isEmpty());
+    }
+
     /** The settings of a file, in its order. */
     public List<Option> read(String text, Consumer<Diagnostic> diagnostics) {
         List<Option> options = new ArrayList<>();
@@ -93,7 +108,7 @@ public enum OptionsFile {
             } else {
                 String key = setting.get().name();
                 options.add(new Option(number, section, setting.get()));
-                if (!names.add(key) && !key.startsWith(RAW_PREFIX) && !key.equals("description")) {
+                if (!names.add(key) && !mayRepeat(key)) {
                     diagnostics.accept(Diagnostic.definedTwice(number, key));
                 }
             }

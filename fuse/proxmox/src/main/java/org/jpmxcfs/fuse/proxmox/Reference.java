@@ -46,7 +46,7 @@ public record Reference(
 
     public enum Target {
         NODE("([^:]+)(?::\\d+)?"), // with a priority
-        GUEST("(?:[a-z]+:)?(\\d+)(?:-\\d+)?"), // as vm:100 or 100-0
+        GUEST("(?:vm:|ct:)?(\\d+)(?:-\\d+)?"), // as vm:100 or 100-0
         STORAGE,
         POOL,
         USER,
@@ -90,13 +90,23 @@ public record Reference(
     /** All places, those of HA first: it acts on them by itself. */
     static final List<Reference> TABLE =
             List.of(
-                    id("ha/resources.cfg", GUEST),
+                    part(
+                            "ha/resources.cfg",
+                            name -> name.matches(HEADER + "(vm|ct)"),
+                            "(.+)",
+                            GUEST,
+                            REMOVE_SECTION),
                     property("ha/resources.cfg", "group", GROUP, REMOVE_PLACE),
                     property("ha/rules.cfg", "nodes", NODE, REMOVE_SECTION),
                     property("ha/rules.cfg", "resources", GUEST, REMOVE_SECTION),
                     property("ha/groups.cfg", "nodes", NODE, REMOVE_SECTION),
                     line("ha/fence.cfg", "connect\\s+\\S+\\s+node=([\\w-]+)"),
-                    id("replication.cfg", GUEST),
+                    part(
+                            "replication.cfg",
+                            name -> name.matches(HEADER + "local"),
+                            "(.+)",
+                            GUEST,
+                            REMOVE_SECTION),
                     property("replication.cfg", "target", NODE, REMOVE_SECTION),
                     property("replication.cfg", "source", NODE, REMOVE_PLACE),
                     property("jobs.cfg", "node", NODE, REMOVE_SECTION),

@@ -268,7 +268,8 @@ public final class References {
     private static Optional<String> inItem(Target target, String item, Change change) {
         Matcher name = target.item.matcher(item);
         if (!name.matches()) {
-            return change.of(target, item);
+            boolean isOfNewType = target == Target.GUEST && item.matches("(?!vm:|ct:)[a-z]+:.+");
+            return isOfNewType ? Optional.of(item) : change.of(target, item);
         }
         String before = item.substring(0, name.start(1));
         String after = item.substring(name.end(1));

@@ -4,6 +4,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
 
 /**
  * Follows the well-formed lines of a {@link SectionFile}, and reports those that Proxmox drops
@@ -48,7 +50,10 @@ final class SectionRules {
         if (!isInSection) {
             diagnostics.accept(
                     Diagnostic.ignored(line, "it is in no section; an empty line ends one"));
-        } else if (isOfStorages && !keys.add(key)) { // other files have lists
+        } else if (isOfStorages
+                && !keys.add(key)
+                && Schema.find(ObjectKind.STORAGE, key).isPresent()) {
+            // Other files have lists, and an unknown property may be one.
             diagnostics.accept(Diagnostic.ignored(line, "the section has set " + key + " before"));
         }
     }

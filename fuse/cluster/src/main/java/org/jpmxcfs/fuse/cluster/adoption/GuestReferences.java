@@ -74,6 +74,11 @@ final class GuestReferences {
                                     + " monhost volume datastore namespace fs-name")
                             .split(" "));
 
+    /** The types for which that list is complete. Of another, any property may say where it is. */
+    private static final List<String> PLACED_TYPES =
+            SectionFile.items(
+                    "btrfs cephfs cifs dir esxi glusterfs iscsi iscsidirect lvm lvmthin nfs pbs rbd zfs zfspool");
+
     private final SequencedFiles former;
     private final SharedFiles now;
     private final String node;
@@ -359,8 +364,10 @@ final class GuestReferences {
         List<String> lines = new ArrayList<>(section.lines());
         lines.removeIf(line -> References.membersIn(path, line).isPresent());
         Map<String, String> properties = new Section("", "", lines).properties();
-        if (path.equals(STORAGES)) {
+        if (path.equals(STORAGES) && PLACED_TYPES.contains(section.type())) {
             properties.keySet().retainAll(PLACE);
+        } else if (path.equals(STORAGES)) {
+            properties.keySet().removeAll(List.of("content", "disable"));
         }
         return properties;
     }

@@ -79,6 +79,23 @@ class AdoptionPlanTest {
     }
 
     @Test
+    void shouldTellStoragesOfAnUnknownTypeApartByAllTheirProperties() throws IOException {
+        write(
+                old,
+                "storage.cfg",
+                "nvmeof: local-lvm\n\tsubsysnqn a\n\nnvmeof: tank\n\tsubsysnqn b\n");
+        write(
+                now,
+                "storage.cfg",
+                "nvmeof: local-lvm\n\tcontent images\n\tsubsysnqn a\n\nnvmeof: tank\n\tsubsysnqn c\n");
+
+        plan(Map.of()).carryOut(edit -> {});
+
+        assertEquals(VM, read("nodes/node2/qemu-server/100.conf"));
+        assertEquals(CONTAINER.replace("tank:", "tank-node2:"), read("nodes/node2/lxc/101.conf"));
+    }
+
+    @Test
     void shouldBringGuestsWithWhatTheyNeed() throws IOException {
         // given
         write(old, "firewall/100.fw", "[RULES]\nGROUP web\n");

@@ -112,8 +112,12 @@ final class ChangeUndo {
     private void lookUp(ChangedObject object) {
         boolean isNamed = named.equals(Optional.of(object.file().path()));
         UndoTable table = new UndoTable(object, isNamed, states.contains(object.file()));
-        object.events()
-                .forEach(event -> entries.add(new Entry(object, event, event.accept(table))));
+        // State is left as a whole file, also if it has objects.
+        List<Event> events =
+                table.isState() && object.key().kind().isUnknown()
+                        ? List.of(new Event.FileChanged(object.file().effect()))
+                        : object.events();
+        events.forEach(event -> entries.add(new Entry(object, event, event.accept(table))));
         object.dependents().forEach(this::lookUp);
     }
 
@@ -127,6 +131,7 @@ final class ChangeUndo {
         return entries.stream()
                 .filter(entry -> entry.is(Treatment.LEFT) && states.contains(entry.object.file()))
                 .map(entry -> entry.verdict.text())
+                .distinct()
                 .toList();
     }
 

@@ -122,8 +122,7 @@ final class OptionsForm extends BlockForm {
 
     @Override
     boolean isContinued(ObjectKey key, String setting) {
-        return setting.equals(ConfigObject.DESCRIPTION)
-                || ValueForm.of(key.kind(), setting) == ValueForm.LINES;
+        return reader.mayRepeat(setting) || ValueForm.of(key.kind(), setting) == ValueForm.LINES;
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.proxmox.objects.GuestValues;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -121,14 +122,17 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
     }
 
     /**
-     * Whether a change may be sent to the API. It takes no raw settings of LXC, others could read a
-     * secret among the arguments of its tool, and removing an unused disk there destroys the disk.
+     * Whether a change may be sent to the API. It takes no raw or repeated settings, others could
+     * read a secret among the arguments of its tool, and removing an unused disk there destroys the
+     * disk.
      */
     public static boolean isForApi(SettingChange change) {
         String name = change.name();
         return !Disk.isUnused(name)
                 && !name.startsWith(OptionsFile.RAW_PREFIX)
                 && !name.equals(GuestIdentity.META)
+                && (name.equals(ConfigObject.DESCRIPTION)
+                        || !change.after().orElse("").contains("\n"))
                 && Stream.concat(change.before().stream(), change.after().stream())
                         .noneMatch(value -> SecretSettings.isSecret(name, value));
     }
@@ -175,8 +179,16 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
         return wanted.changesTo(read).stream()
                 .map(SettingChange::name)
                 .filter(name -> !Disk.isUnused(name)) // Proxmox chooses their numbers
+                .filter(name -> !isNewDefault(name))
                 .filter(name -> !GuestValues.isSame(name, read.get(name), wanted.get(name)))
                 .toList();
+    }
+
+    /** Whether it is an unknown setting that only Proxmox's save can have added. */
+    private boolean isNewDefault(String name) {
+        return Schema.find(present.key().kind(), name).isEmpty()
+                && present.get(name).isEmpty()
+                && wanted.get(name).isEmpty();
     }
 
     /** The changed settings that wait for a restart in a version that was read back. */

@@ -154,7 +154,10 @@ record SectionRoute(
     }
 
     private boolean takes(SettingChange setting) {
+        // Whether the API takes an unknown repeated property as a list is unknown, too.
+        boolean isRepeated = setting.after().filter(value -> value.contains("\n")).isPresent();
         return settings.test(setting.name())
+                && (!isRepeated || setting.form().hasLines())
                 && setting.after()
                         .filter(it -> it.isBlank() || SecretSettings.isSecret(setting.name(), it))
                         .isEmpty();

@@ -62,6 +62,7 @@ class ClusterUpdateTest {
                     an extra field of a permission; user.cfg; |; acl:1:/:root@pam:NoAccess:later:|
                     a removed pool; user.cfg; pool:p::::|; |
                     another type of job; jobs.cfg; realm-sync: j|; |
+                    an unknown list; jobs.cfg; |; vzdump: j|>later a|>later b|
                     a secret; jobs.cfg; vzdump: j|; vzdump: j|>password x|
                     an id that is no part of a route; jobs.cfg; vzdump: ../a|; |
                     a removed resource; ha/resources.cfg; vm: 100|; |

@@ -93,6 +93,20 @@ class GuestUpdateTest {
     }
 
     @Test
+    void shouldSendAnUnknownSettingWriteAnUnknownListAndAcceptANewDefault() {
+        GuestSettings wanted = guest("later: 1|list: a|list: b|");
+        GuestUpdate update = new GuestUpdate(PATH, guest("gone: 1|"), wanted);
+
+        assertEquals(
+                List.of(Map.of("later", "1", "delete", "gone")),
+                update.requests().stream().map(ProxmoxRequest::parameters).toList());
+        assertEquals(wanted.file().objects(), update.withRest(guest("later: 1|")).objects());
+        assertEquals(
+                List.of("gone", "later"),
+                update.missedIn(guest("added: 1|gone: 1|list: a|list: b|")));
+    }
+
+    @Test
     void shouldWriteTheRestIntoWhatTheApiHasLeft() {
         // given
         String snapshot = "|[s]|cores: %d|snaptime: 1|";
