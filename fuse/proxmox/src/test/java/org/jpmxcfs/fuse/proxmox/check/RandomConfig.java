@@ -23,7 +23,7 @@ final class RandomConfig {
     private static final String NODE = "<a|b|c>";
     private static final String STORAGE = "<s1|s2|s3>";
     private static final String RULES =
-            "[RULES]\nIN ACCEPT -source <office|+admins|10.0.0.1>\n<GROUP web|IN DROP>\n";
+            "[RULES]\nIN ACCEPT -source <office|+admins|10.0.0.1>\n<GROUP web|IN DROP|IN DROP -p icmp -dport 03>\n";
 
     private static final List<String> OF_GUEST =
             List.of(
