@@ -1,7 +1,7 @@
 package org.jpmxcfs.transport.ipc;
 
+import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -145,7 +145,7 @@ public final class IpcService {
                         node,
                         LogText.name(in.terminated(userBytes)),
                         LogText.name(in.terminated(tagBytes)),
-                        LogText.message(in.terminated(in.remaining())));
+                        LogText.message(in.text()));
         Author by = authors.of(client.uid(), client.pid(), () -> null);
         authors.announced(client.pid(), message.user(), message.text());
         return outbox.offer(message, by, LOG_WAIT_MILLIS_MAX)
@@ -165,11 +165,12 @@ public final class IpcService {
         String token = in.terminated(size);
         RequestReader.require(
                 !token.isEmpty() && token.length() == size - 1 && token.indexOf('\n') < 0);
-        boolean isKnown =
-                view.read(TOKENS)
-                        .map(file -> Names.ofBytes(file).split("\n"))
-                        .filter(lines -> Arrays.asList(lines).contains(token))
-                        .isPresent();
+        byte[] asked = Names.toBytes(token);
+        boolean isKnown = false;
+        for (String line : view.read(TOKENS).map(Names::ofBytes).orElse("").split("\n")) {
+            // In constant time, which must not tell how much of a secret was right.
+            isKnown |= MessageDigest.isEqual(asked, Names.toBytes(line));
+        }
         return isKnown ? IpcResponse.done() : IpcResponse.refused(IpcErrno.ENOENT);
     }
 

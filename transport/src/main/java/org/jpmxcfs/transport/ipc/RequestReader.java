@@ -2,6 +2,7 @@ package org.jpmxcfs.transport.ipc;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.Names;
 
@@ -15,6 +16,7 @@ public final class RequestReader {
 
     private static final int SIZE_AT = 8;
     private static final int NAME_BYTES = 256;
+    private static final int ACCEPTS_CHUNKS = 1 << 30; // a flag in the number
 
     private final ByteBuffer in;
 
@@ -26,6 +28,15 @@ public final class RequestReader {
 
     /** The number of a message's request; 0, which is no request, when it has no whole header. */
     public static int number(byte[] message) {
+        return flaggedNumber(message) & ~ACCEPTS_CHUNKS;
+    }
+
+    /** Whether the client reads the answer as {@link ChunkedAnswers chunks}. */
+    public static boolean acceptsChunks(byte[] message) {
+        return (flaggedNumber(message) & ACCEPTS_CHUNKS) != 0;
+    }
+
+    private static int flaggedNumber(byte[] message) {
         return message.length < HEADER_BYTES ? 0 : buffer(message).getInt(0);
     }
 
@@ -69,6 +80,13 @@ public final class RequestReader {
     String rest() throws MalformedException {
         require(in.hasRemaining());
         return string(bytes(in.remaining()));
+    }
+
+    /** All bytes that are left, at least one, up to the first NUL if there is one. */
+    String text() throws MalformedException {
+        require(in.hasRemaining());
+        int size = in.remaining();
+        return string(Arrays.copyOf(bytes(size), size + 1));
     }
 
     /** A field of this size, at least 1, that ends in a NUL. */

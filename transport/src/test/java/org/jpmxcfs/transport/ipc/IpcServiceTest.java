@@ -133,15 +133,24 @@ class IpcServiceTest {
     }
 
     @Test
+    void shouldKeepTheLastByteOfALogMessageWithoutANul() {
+        byte[] message = Messages.message(7, new byte[] {3, 2, 2, 'u', 0, 't', 0, 'o', 'k'});
+
+        assertEquals(IpcResponse.done(), service.answer(ROOT, message));
+
+        outbox.close();
+        assertEquals(List.of(new LogMessage(3, 4711, "n1", "u", "t", "ok")), sequencer.submitted());
+    }
+
+    @Test
     void shouldRefuseLogMessageWhenMalformedOrNotAllowed() {
         byte[] good = Messages.log(3, "u", "t", "m");
-        byte[] unterminated = good.clone();
-        unterminated[good.length - 1] = 'x';
+        byte[] noText = Messages.message(7, new byte[] {3, 2, 2, 'u', 0, 't', 0});
         byte[] userTooLong = good.clone();
         userTooLong[17] = (byte) 200;
         byte[] noUser = good.clone();
         noUser[17] = 0;
-        assertRefused(IpcErrno.EINVAL, ROOT, unterminated);
+        assertRefused(IpcErrno.EINVAL, ROOT, noText);
         assertRefused(IpcErrno.EINVAL, ROOT, userTooLong);
         assertRefused(IpcErrno.EINVAL, ROOT, noUser);
         assertRefused(IpcErrno.EINVAL, ROOT, Messages.log(8, "u", "t", "m"));
@@ -173,6 +182,8 @@ class IpcServiceTest {
                 service.answer(READER, Messages.verifyToken("root@pam!t 0815")));
         assertEquals(IpcResponse.done(), service.answer(READER, Messages.verifyToken("last")));
         assertRefused(IpcErrno.ENOENT, READER, Messages.verifyToken("root@pam!t 08"));
+        assertRefused(IpcErrno.ENOENT, READER, Messages.verifyToken("root@pam!t 0816"));
+        assertRefused(IpcErrno.ENOENT, READER, Messages.verifyToken("lastt"));
         assertRefused(IpcErrno.ENOENT, READER, Messages.verifyToken("oot@pam!t 0815"));
         assertRefused(IpcErrno.EINVAL, READER, Messages.verifyToken("a!b 1\nroot"));
         assertRefused(IpcErrno.EINVAL, READER, Messages.verifyToken("a\0b"));

@@ -118,7 +118,7 @@ final class IpcTable {
         byte[] far = log(6, "u", "t", "m");
         far[17] = (byte) 255;
         add("log", log(6, "root@pam", "table", "text"), 0, EPERM);
-        add("log, no NUL", open, EINVAL, EPERM);
+        add("log, no NUL", open, 0, EPERM);
         add("log, user too long", far, EINVAL, EPERM);
         add("log, no such priority", log(8, "u", "t", "m"), EINVAL, EPERM);
         add("log, short", message(7, new byte[2]), EINVAL, EPERM);

@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import jnr.ffi.Pointer;
 import org.jpmxcfs.transport.RareWarnings;
+import org.jpmxcfs.transport.ipc.ChunkedAnswers;
+import org.jpmxcfs.transport.ipc.ChunkedAnswers.Chunk;
 import org.jpmxcfs.transport.ipc.Client;
 import org.jpmxcfs.transport.ipc.Client.Access;
 import org.jpmxcfs.transport.ipc.IpcErrno;
@@ -22,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * every message is answered, or its connection is ended.
  *
  * <p>An answer has a header of 24 bytes, which holds the request's number at 0, the size of header
- * and data at 8, and the error at 16; the data follows.
+ * and data at 8, and the error at 16; the data follows. For a client that accepts chunks it has 40
+ * bytes, with flags at 24 and the index of the chunk at 32.
  */
 final class QbConnections {
     private static final Logger LOG = LoggerFactory.getLogger(QbConnections.class);
@@ -33,6 +36,11 @@ final class QbConnections {
     private static final int HEADER_BYTES = 24;
     private static final int SIZE_AT = 8;
     private static final int ERROR_AT = 16;
+    private static final int CHUNK_HEADER_BYTES = 40;
+    private static final int FLAGS_AT = 24;
+    private static final int INDEX_AT = 32;
+    private static final int MORE = 2;
+    private static final int LAST = 4;
     private static final int PIECE_BYTES = 16;
     private static final int BUFFER_BYTES_MIN = 64 << 10;
     private static final String TOO_LARGE =
@@ -44,6 +52,7 @@ final class QbConnections {
     private final IpcService service;
     private final QbConfig config;
     private final Map<Long, Connected> clients = new HashMap<>();
+    private final ChunkedAnswers chunks = new ChunkedAnswers();
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
     private final Pointer stats = Native.bytes(STATS_BYTES); // begins with the process id
     private final Pointer piece = Native.bytes(PIECE_BYTES); // address and size of the answer
@@ -51,7 +60,11 @@ final class QbConnections {
     private final LibQb.ConnectionAccept accept = this::accept;
     private final LibQb.MessageProcess process = this::process;
     // Also called for rejected connections, which are not in the map.
-    private final LibQb.ConnectionEvent destroyed = connection -> clients.remove(connection);
+    private final LibQb.ConnectionEvent destroyed =
+            connection -> {
+                clients.remove(connection);
+                chunks.discard(connection);
+            };
     private final Pointer handlers;
 
     private record Connected(Client client, int messageBytesMax) {}
@@ -99,21 +112,21 @@ final class QbConnections {
     }
 
     private int process(long connection, Pointer message, long size) {
-        int number = 0;
-        IpcResponse response;
+        byte[] request = {};
+        Chunk chunk;
         Connected from = clients.get(connection);
         if (from == ENDING) {
             return 0; // the client would mistake this answer for the one that was not sent
         }
         try {
-            byte[] copy = copy(message, size, from.messageBytesMax());
-            number = RequestReader.number(copy);
-            response = service.answer(from.client(), copy);
+            request = copy(message, size, from.messageBytesMax());
+            chunk = respond(connection, from, request);
         } catch (Throwable broken) {
-            LOG.error("IPC: request {} failed", number, broken);
-            response = IpcResponse.refused(IpcErrno.EIO);
+            LOG.error("IPC: request {} failed", RequestReader.number(request), broken);
+            chunks.discard(connection);
+            chunk = Chunk.whole(IpcResponse.refused(IpcErrno.EIO));
         }
-        send(connection, from, number, response);
+        send(connection, request, chunk);
         return 0;
     }
 
@@ -128,21 +141,38 @@ final class QbConnections {
         return copy;
     }
 
-    private void send(long connection, Connected to, int number, IpcResponse response) {
+    /** The message that answers a request: the whole answer, or one chunk of it. */
+    private Chunk respond(long connection, Connected from, byte[] request) {
+        int number = RequestReader.number(request);
+        boolean isChunked = RequestReader.acceptsChunks(request);
+        int room = from.messageBytesMax() - headerBytes(isChunked);
+        if (isChunked && number == ChunkedAnswers.NEXT_CHUNK) {
+            return chunks.next(connection, request, room);
+        }
+        IpcResponse response = service.answer(from.client(), request);
+        int bytesMax = isChunked ? ChunkedAnswers.ANSWER_BYTES_MAX : room;
+        if (response.data().length > bytesMax) {
+            // libqb would try for two seconds, with all others waiting, and cut the client off.
+            warnings.warn(number, TOO_LARGE.formatted(number, bytesMax));
+            response = IpcResponse.refused(IpcErrno.EMSGSIZE);
+        }
+        return chunks.first(connection, response, room);
+    }
+
+    private static int headerBytes(boolean isChunked) {
+        return isChunked ? CHUNK_HEADER_BYTES : HEADER_BYTES;
+    }
+
+    private void send(long connection, byte[] request, Chunk chunk) {
         try {
-            long size = HEADER_BYTES + (long) response.data().length;
-            IpcResponse fitting = response;
-            if (size > to.messageBytesMax()) {
-                // libqb would try for two seconds, with all others waiting, and cut the client off.
-                warnings.warn(number, TOO_LARGE.formatted(number, to.messageBytesMax()));
-                fitting = IpcResponse.refused(IpcErrno.EMSGSIZE);
-            }
-            long sent = send(connection, number, fitting);
+            fill(request, chunk);
+            long sent = qb.qb_ipcs_response_sendv(connection, piece, 1);
             if (sent < 0) {
                 warnings.warn(sent, "IPC: a client left or reads no answers, errno " + -sent);
                 end(connection);
             }
         } catch (Throwable broken) {
+            int number = RequestReader.number(request);
             LOG.error("IPC: sending the answer to request {} failed", number, broken);
             end(connection);
         }
@@ -159,19 +189,22 @@ final class QbConnections {
                 });
     }
 
-    /** The bytes sent, or a negated errno: the data does not fit the client's buffer. */
-    private long send(long connection, int number, IpcResponse response) {
-        byte[] data = response.data();
-        int size = HEADER_BYTES + data.length;
+    private void fill(byte[] request, Chunk chunk) {
+        boolean isChunked = RequestReader.acceptsChunks(request);
+        int size = headerBytes(isChunked) + chunk.size();
         if (size > answer.capacity()) {
             makeRoom(Math.max(size, 2 * answer.capacity()));
         }
-        answer.putInt(0, number);
+        answer.putInt(0, RequestReader.number(request));
         answer.putInt(SIZE_AT, size);
-        answer.putInt(ERROR_AT, response.error());
-        answer.put(HEADER_BYTES, data);
+        answer.putInt(ERROR_AT, chunk.answer().error());
+        if (isChunked) {
+            // The padding after each field still holds data of an answer to another client.
+            answer.putLong(FLAGS_AT, 0).putInt(FLAGS_AT, chunk.isLast() ? LAST : MORE);
+            answer.putLong(INDEX_AT, 0).putInt(INDEX_AT, chunk.index());
+        }
+        answer.put(headerBytes(isChunked), chunk.answer().data(), chunk.offset(), chunk.size());
         piece.putLong(Long.BYTES, size);
-        return qb.qb_ipcs_response_sendv(connection, piece, 1);
     }
 
     private void makeRoom(int bytes) {

@@ -74,9 +74,9 @@ public final class QbClient implements AutoCloseable {
         return LIBRARY.qb_ipcc_sendv(connection, piece, 1);
     }
 
-    /** Sends a request without a body. */
-    public Reply ask(int number) {
-        return ask(Messages.message(number));
+    /** Sends a request with a right header. */
+    public Reply ask(int number, byte[]... body) {
+        return ask(Messages.message(number, body));
     }
 
     @Override

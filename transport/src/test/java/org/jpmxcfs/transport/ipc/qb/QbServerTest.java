@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -32,6 +33,7 @@ import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.Logged;
 import org.jpmxcfs.transport.NativeParts;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.ipc.ChunkedAnswers;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.MapView;
@@ -46,6 +48,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class QbServerTest {
     private static final int LARGEST_DATA = QbClient.BUFFER_BYTES - 24;
+    private static final int CHUNKED = 1 << 30;
+    private static final int NEXT = 65536;
     private static final int READERS = 33;
 
     private final String name = "jpmxcfs-test-" + ProcessHandle.current().pid();
@@ -168,6 +172,42 @@ class QbServerTest {
                 assertError(90, client.ask(Messages.readConfig("too large")));
                 assertData("version", 1, client.ask(1));
             }
+        }
+    }
+
+    @Test
+    void shouldSendALargeAnswerInChunksToAClientThatAcceptsThem() throws IOException {
+        // given
+        byte[] large = new byte[3 * QbClient.BUFFER_BYTES];
+        new Random(TestSeed.get()).nextBytes(large);
+        view.with("large", large);
+        ByteBuffer received = ByteBuffer.allocate(large.length);
+
+        try (QbClient client = QbClient.connect(name)) {
+            // when
+            received.put(chunk(client.ask(CHUNKED + 6, Messages.string("large")), 6, 2, 0));
+            for (int index = 1; index <= 3; index++) {
+                QbClient.Reply reply = client.ask(CHUNKED + NEXT, Messages.u32(index));
+                received.put(chunk(reply, NEXT, index < 3 ? 2 : 4, index));
+            }
+
+            // then
+            assertArrayEquals(large, received.array());
+            assertChunkError(22, NEXT, client.ask(CHUNKED + NEXT, Messages.u32(4)));
+        }
+    }
+
+    @Test
+    void shouldChooseTheHeaderForEachRequestAndLeakNoEarlierAnswer() throws IOException {
+        view.with("f", "x".repeat(100)).with("huge", new byte[ChunkedAnswers.ANSWER_BYTES_MAX + 1]);
+
+        try (QbClient client = QbClient.connect(name)) {
+            assertData("x".repeat(100), 6, client.ask(Messages.readConfig("f")));
+            assertEquals("version", Names.ofBytes(chunk(client.ask(CHUNKED + 1), 1, 4, 0)));
+            assertChunkError(44, 9, client.ask(CHUNKED + 9));
+            assertChunkError(90, 6, client.ask(CHUNKED + 6, Messages.string("huge")));
+            assertError(44, client.ask(NEXT, Messages.u32(1)));
+            assertData("version", 1, client.ask(1));
         }
     }
 
@@ -431,6 +471,7 @@ class QbServerTest {
                             assertError(1, client.ask(Messages.readConfig("priv/f")));
                             assertError(1, client.ask(Messages.setStatus("k", new byte[1])));
                             assertError(1, client.ask(Messages.log(6, "u", "t", "m")));
+                            assertChunkError(1, 4, client.ask(CHUNKED + 4, new byte[257]));
                         }
                     });
         }
@@ -498,6 +539,20 @@ class QbServerTest {
         assertEquals(0, reply.error(), reply::toString);
         assertEquals(number, reply.number());
         assertEquals(expected, Names.ofBytes(reply.data()));
+    }
+
+    /** The data of a chunk, after a check of the 16 further bytes of its header. */
+    private static byte[] chunk(QbClient.Reply reply, int number, int flags, int index) {
+        byte[] header = new byte[16];
+        ByteBuffer.wrap(header).order(ByteOrder.nativeOrder()).putInt(0, flags).putInt(8, index);
+        assertEquals(number, reply.number());
+        assertArrayEquals(header, Arrays.copyOf(reply.data(), header.length));
+        return Arrays.copyOfRange(reply.data(), header.length, reply.data().length);
+    }
+
+    private static void assertChunkError(int errno, int number, QbClient.Reply reply) {
+        assertEquals(-errno, reply.error());
+        assertEquals(0, chunk(reply, number, 4, 0).length);
     }
 
     private static void assertError(int errno, QbClient.Reply reply) {
