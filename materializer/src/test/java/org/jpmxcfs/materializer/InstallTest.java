@@ -216,7 +216,7 @@ class InstallTest {
     }
 
     @Test
-    void shouldRestartTheTimeoutOfEveryLock() throws IOException {
+    void shouldStartTheTimeoutOfNewLocks() throws IOException {
         // when
         old.materializer.install(snapshot, NEW_INDEX);
 

@@ -65,7 +65,20 @@ public final class LockTable {
         byInode.remove(inode);
     }
 
-    void clear() {
+    /** Forgets all locks, and returns a table that has them. */
+    LockTable drain() {
+        LockTable before = new LockTable(nanoClock);
+        before.byInode.putAll(byInode);
         byInode.clear();
+        return before;
+    }
+
+    /** Gives each lock that a state transfer has left unchanged its age from before. */
+    void keepAges(LockTable before) {
+        byInode.replaceAll(
+                (inode, now) -> {
+                    Sighting earlier = before.byInode.get(inode);
+                    return earlier != null && earlier.state.equals(now.state) ? earlier : now;
+                });
     }
 }

@@ -36,6 +36,7 @@ public final class TreeLoader {
     private WatchedFiles watchedFiles = new WatchedFiles();
     private Guests guests = new Guests(0);
     private TreeListeners listeners = new TreeListeners();
+    private LockTable earlierLocks = new LockTable(() -> 0);
 
     /** Version, writer and modification time of the whole tree, from the root's row. */
     public TreeLoader root(long version, int writer, long mtime) {
@@ -69,12 +70,13 @@ public final class TreeLoader {
     /**
      * Makes the tree the successor of {@code before}, which must not change any more, and notifies
      * the same listeners. Clients that compare change counts see a change of every watched file and
-     * of the guests.
+     * of the guests. Unchanged locks keep their age.
      */
     public TreeLoader inPlaceOf(Tree before) {
         watchedFiles = new WatchedFiles(before.watchedFiles());
         guests = new Guests(before.guests().version() + 1);
         listeners = before.listeners();
+        earlierLocks = before.locks();
         return this;
     }
 
@@ -88,6 +90,7 @@ public final class TreeLoader {
         Views views = new Views(guests, watchedFiles, new ClusterLog(), locks);
         place(nodes);
         views.find(nodes, guests);
+        locks.keepAges(earlierLocks);
         warnOfSecondGuests(nodes);
         logLines.sort(Comparator.comparingLong(LogLine::uid));
         logLines.forEach(views.clusterLog()::restore);

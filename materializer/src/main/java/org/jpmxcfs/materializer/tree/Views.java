@@ -64,14 +64,15 @@ record Views(Guests guests, WatchedFiles watchedFiles, ClusterLog clusterLog, Lo
     /** Finds guests and locks again after the whole tree was replaced. */
     void startOver(Nodes nodes) {
         Guests next = new Guests(guests.version() + 1);
+        LockTable before = locks.drain();
         find(nodes, next);
+        locks.keepAges(before);
         guests.become(next);
         watchedFiles.allChanged();
     }
 
     /** Gives all nodes their roles, and finds the guests and locks among them. */
     void find(Nodes nodes, Guests found) {
-        locks.clear();
         long parent = 0;
         String below = ""; // the path of the parent and a slash
         for (TreeNode node : nodes.inInodeOrder()) {

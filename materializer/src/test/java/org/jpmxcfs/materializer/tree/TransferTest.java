@@ -15,6 +15,7 @@ import java.util.Set;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
@@ -86,6 +87,24 @@ class TransferTest {
         assertEquals(Refusal.EXISTS, t.create("nodes/n1/qemu-server/101.conf"));
         t.nanos.addAndGet(LockTable.LIFETIME_NANOS + 1);
         assertArrayEquals(lock, t.locks.expired(t.tree.find("priv/lock/b")).orElseThrow());
+    }
+
+    @Test
+    void shouldKeepTheAgeOfUnchangedLocksOnly() {
+        // given
+        t.mkdirs("priv/lock/same", "priv/lock/renewed");
+        other.mkdirs("priv/lock/same", "priv/lock/renewed");
+        Attributes renewed = other.tree.find("priv/lock/renewed");
+        other.apply(new Mutation.SetMtime(Location.of(renewed.inode()), renewed.mtime() + 1));
+        t.nanos.addAndGet(LockTable.LIFETIME_NANOS);
+
+        // when
+        take();
+        t.nanos.incrementAndGet();
+
+        // then
+        assertTrue(t.locks.expired(t.tree.find("priv/lock/same")).isPresent());
+        assertTrue(t.locks.expired(t.tree.find("priv/lock/renewed")).isEmpty());
     }
 
     @Test

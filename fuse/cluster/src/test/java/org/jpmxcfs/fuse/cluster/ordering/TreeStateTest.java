@@ -266,6 +266,22 @@ class TreeStateTest {
         assertEquals(1, materializer.tree().locks().size());
     }
 
+    @Test
+    void shouldKeepTheAgeOfALockThroughASnapshot() throws IOException {
+        // given
+        Path copy = directory.resolve("copy");
+        long index = state.copyTo(copy);
+        nanos.set(LIFETIME_NANOS);
+
+        // when
+        state.install(copy, index);
+
+        // then
+        assertEquals(UNLOCK_REQUEST, state.decide(UNLOCK_REQUEST));
+        nanos.incrementAndGet();
+        assertInstanceOf(Mutation.Unlock.class, state.decide(UNLOCK_REQUEST));
+    }
+
     private Outcome apply(int origin, Mutation mutation) {
         long index = materializer.tree().appliedIndex() + 1;
         Entry entry = new Entry(index, 1, origin, index, 1_000_000, mutation);
