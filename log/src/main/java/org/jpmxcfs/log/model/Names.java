@@ -1,7 +1,9 @@
 package org.jpmxcfs.log.model;
 
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -36,6 +38,18 @@ public final class Names {
         } catch (CharacterCodingException notUtf8) {
             return name;
         }
+    }
+
+    /** The name decoded as UTF-8, with U+FFFD for each invalid byte, as in the JSON of pmxcfs. */
+    public static String toTextReplacing(String name) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer in = ByteBuffer.wrap(toBytes(name));
+        CharBuffer out = CharBuffer.allocate(name.length());
+        while (decoder.decode(in, out, true).isError()) {
+            in.get();
+            out.put('\uFFFD');
+        }
+        return out.flip().toString();
     }
 
     /** Whether a content is text: valid UTF-8 without a NUL. */

@@ -14,6 +14,7 @@ public final class WatchedFiles {
             List.of(
                     "corosync.conf",
                     "corosync.conf.new",
+                    "cluster-id",
                     "storage.cfg",
                     "user.cfg",
                     "domains.cfg",
@@ -51,10 +52,13 @@ public final class WatchedFiles {
                     "sdn/.running-config",
                     "virtual-guest/cpu-models.conf",
                     "virtual-guest/profiles.cfg",
+                    "virtual-guest/used-guest-ids",
                     "firewall/cluster.fw",
                     "mapping/directory.cfg",
                     "mapping/pci.cfg",
-                    "mapping/usb.cfg");
+                    "mapping/usb.cfg",
+                    "multipath.cfg",
+                    "multipath-overrides.conf");
 
     private final AtomicLongArray changes = new AtomicLongArray(PATHS.size());
     private volatile long version; // changed by the writer only

@@ -27,7 +27,7 @@ class WatchedFilesTest {
 
     @Test
     void shouldStartAtOne() {
-        assertEquals(43, base.size());
+        assertEquals(47, base.size());
         base.forEach((path, count) -> assertEquals(1, count, path));
         assertEquals("corosync.conf", base.keySet().iterator().next());
     }

@@ -43,7 +43,7 @@ public final class GuestProperties {
                 int from = at + start.length();
                 String value = text.substring(from, text.indexOf('\n', from)).strip();
                 if (!value.isEmpty()) {
-                    return Names.toText(value);
+                    return Names.toTextReplacing(value);
                 }
             }
             return null;
@@ -118,7 +118,8 @@ public final class GuestProperties {
                     json.writeObjectFieldStart(guest.getKey().toString());
                     for (String name : asked) {
                         if (properties.containsKey(name)) {
-                            json.writeStringField(Names.toText(name), properties.get(name));
+                            json.writeStringField(
+                                    Names.toTextReplacing(name), properties.get(name));
                         }
                     }
                     json.writeEndObject();

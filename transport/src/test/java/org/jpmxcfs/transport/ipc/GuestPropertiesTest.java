@@ -41,12 +41,12 @@ class GuestPropertiesTest {
     void shouldStayJsonWhenValueHasQuotesControlCharactersOrOtherBytes() throws Exception {
         // given
         view.withGuest(100, "a: \"\\ \u0001\u001f" + Names.ofText("\u00e4\u20ac") + "\n");
-        view.withGuest(101, "a: \u00ff\n");
+        view.withGuest(101, "a: \u00ff \u00e2\u0082c \u00c3\u00a4 \u00c3\n");
         // then
         assertEquals(
                 Map.of(
                         "100", Map.of("a", "\"\\ \u0001\u001f\u00e4\u20ac"),
-                        "101", Map.of("a", "\u00ff")),
+                        "101", Map.of("a", "\ufffd \ufffd\ufffdc \u00e4 \ufffd")),
                 all("a"));
     }
 

@@ -95,7 +95,10 @@ public abstract class ClusterOrdering implements Ordering {
         String address =
                 announced == null
                         ? member.address()
-                        : announced.address(Names.ofText(member.name())).orElse(member.address());
+                        : announced
+                                .address(Names.ofText(member.name()))
+                                .map(Names::toTextReplacing)
+                                .orElse(member.address());
         return new Member(member.name(), member.id(), member.isOnline(), address);
     }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jpmxcfs.log.model.Names;
 
 /**
  * Parts of JSON with the white space of pmxcfs. Clients parse JSON, but scripts of some
@@ -30,10 +31,15 @@ final class PmxcfsJson {
         }
     }
 
-    /** One field on each line. */
+    /** Quotes bytes in the form of {@link Names}. */
+    static String quotedName(String name) {
+        return quoted(Names.toTextReplacing(name));
+    }
+
+    /** One field on each line; the keys have the form of {@link Names}. */
     static String lines(Map<String, Long> fields) {
         return fields.entrySet().stream()
-                .map(field -> quoted(field.getKey()) + ": " + field.getValue())
+                .map(field -> quotedName(field.getKey()) + ": " + field.getValue())
                 .collect(Collectors.joining(",\n"));
     }
 

@@ -76,7 +76,7 @@ public final class VersionFile implements VirtualFile {
 
     private static String status(String node, Map<String, Long> versions) {
         String end = versions.isEmpty() ? "" : "\n";
-        return PmxcfsJson.quoted(node) + ": {\n" + PmxcfsJson.lines(versions) + end + "}\n";
+        return PmxcfsJson.quotedName(node) + ": {\n" + PmxcfsJson.lines(versions) + end + "}\n";
     }
 
     /** Differs after each change of a file, and is not 0, which would mean that it is unknown. */

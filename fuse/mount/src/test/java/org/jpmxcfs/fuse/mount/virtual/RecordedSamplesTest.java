@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.mount.virtual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +12,7 @@ import org.jpmxcfs.fuse.status.MemberList.Member;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
@@ -61,6 +63,15 @@ class RecordedSamplesTest {
         // The recorded node had loaded its tree three times, so its counters stand at 3.
         String recorded = sample("cluster-node1-version.json").replaceAll("\": 3,", "\": 1,");
         assertEquals(recorded, text(file));
+    }
+
+    @Test
+    void shouldShowKeysAsTextAndReplaceBytesThatAreNotUtf8() {
+        entries.set(Names.ofText("k\"\u00e4") + "\u00ff", new byte[1]);
+
+        String text = text(new VersionFile(STARTED, () -> 0, () -> tree, entries, List.of()));
+
+        assertTrue(text.contains("\"k\\\"\\u00E4\\uFFFD\": 0"), text);
     }
 
     @Test
@@ -147,7 +158,16 @@ class RecordedSamplesTest {
     private static String sample(String name) throws IOException {
         try (InputStream in =
                 RecordedSamplesTest.class.getResourceAsStream("/conformance/json/" + name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            text = withCounter(text, "corosync.conf.new", "cluster-id");
+            text = withCounter(text, "virtual-guest/profiles.cfg", "virtual-guest/used-guest-ids");
+            text = withCounter(text, "mapping/usb.cfg", "multipath.cfg");
+            return withCounter(text, "multipath.cfg", "multipath-overrides.conf");
         }
+    }
+
+    /** Adds a counter that came after the recorded version. */
+    private static String withCounter(String text, String after, String path) {
+        return text.replaceFirst("\"" + after + "(\": \\d+,\n)", "$0\"" + path + "$1");
     }
 }
