@@ -136,6 +136,19 @@ class ClusterJoinTest {
     }
 
     @Test
+    void shouldNotAskWhenTheTreeHoldsOnlyItsClusterId() throws Exception {
+        DataDirectory data = new DataDirectory(Files.createDirectory(dir.resolve("node2")));
+        try (StoppedNode old = StoppedNode.open(data, System.err::println)) {
+            old.files().replace("cluster-id", "abcdefghijklmnopqrst\n".getBytes(UTF_8));
+        }
+        String token = token("node2", Certificates.fingerprint(member.link().authority()));
+
+        CommandRun joined = join("node2", token, "--port=6000");
+
+        assertEquals(0, joined.status(), joined.err());
+    }
+
+    @Test
     void shouldPutATreeAsideWhenAskedTo() throws Exception {
         // given
         Path home = nodeWithGuest("node2");

@@ -24,6 +24,9 @@ public final class Permissions {
 
     /** The bits of a file. */
     public static int ofFile(String path, boolean quorate) {
+        if (path.equals(ClusterIdFile.PATH)) {
+            return 0440;
+        }
         int bits = TreePaths.isPrivate(path) ? 0600 : 0640;
         if (isHookScript(path)) {
             bits |= 0100;

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.cluster.switchover.SwitchoverFiles;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.StartDecision.Mode;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
 import org.jpmxcfs.fuse.machine.libc.Libc;
@@ -40,6 +41,7 @@ import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -63,6 +65,7 @@ final class NodeEngine extends NodePart
     private static final int PRIORITY_INFO = 6;
     private static final long LOG_WAIT_MILLIS_MAX = 1_000;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    private static final long CLUSTER_ID_CHECK_NANOS = 10 * NANOS_PER_SECOND;
 
     private final NodeConfig config;
     private final NodeStorage storage;
@@ -70,6 +73,12 @@ final class NodeEngine extends NodePart
     private final ReplaceableSequencer sequencer;
     private final Optional<NodeMetrics> metrics;
     private final LogOutbox outbox;
+    private final BackgroundTask clusterId =
+            new BackgroundTask(
+                    "cluster-id",
+                    6 * CLUSTER_ID_CHECK_NANOS,
+                    this::ensureClusterId,
+                    (reason, failure) -> LOG.warn("{}; see 'jpmxcfs health'", reason));
     private final AtomicReference<MemberList> membership; // as last shown
     private volatile Mode mode;
     private volatile Optional<StoredMember> member; // of a cluster of its own engine
@@ -115,7 +124,10 @@ final class NodeEngine extends NodePart
         }
     }
 
-    /** Writes the start of this node to the cluster log. A member waits for quorum first. */
+    /**
+     * Writes the start of this node to the cluster log, and a missing {@code cluster-id}. A member
+     * waits for quorum first.
+     */
     void announce() {
         if (mode == Mode.MEMBER) {
             ordering.awaitQuorum(); // not for Corosync, which may start only after this node
@@ -126,6 +138,16 @@ final class NodeEngine extends NodePart
         if (sequencer.submit(message, Processes.self()).refusal() == Refusal.NO_QUORUM) {
             offer(message);
         }
+        clusterId.attempt();
+    }
+
+    // A cluster checks again and again: members of older versions let clients remove the file.
+    private long ensureClusterId() throws IOException {
+        Ordering now = ordering; // its seed is not valid for the next engine
+        if (!storage.tree().isSealed()) {
+            ClusterIdFile.ensure(storage::tree, now.sequencer(), now::clusterIdSeed);
+        }
+        return ClusterIdFile.isDue(storage.tree()) ? NANOS_PER_SECOND : CLUSTER_ID_CHECK_NANOS;
     }
 
     /** Begins with what changes the node's place in its cluster, and must not delay clients. */
@@ -147,6 +169,7 @@ final class NodeEngine extends NodePart
                                     sequencer,
                                     this))
                     .start();
+            started(clusterId).start();
         }
         // A name server may be slow.
         DaemonThreads.create("node-address", this::publishAddress).start();

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.junit.jupiter.api.AfterEach;
@@ -75,7 +77,7 @@ class ConformanceIT {
             Daemon daemon =
                     Daemon.at(Files.createDirectory(place.resolve(topics.get(0))))
                             .with("--binding", binding());
-            daemon.start();
+            startWithoutClusterId(daemon);
             parts.add(CompletableFuture.supplyAsync(() -> run(daemon, topics)));
         }
         Path mine = joined(parts);
@@ -89,6 +91,15 @@ class ConformanceIT {
         Map<String, JsonNode> ours = results(mine);
         ours.keySet().retainAll(sane.keySet());
         assertEquals(asLines(sane), asLines(ours));
+    }
+
+    /** The recorded version makes no id, and neither does {@code --local} in a cluster's tree. */
+    private static void startWithoutClusterId(Daemon daemon) throws IOException {
+        try (StoppedNode node = StoppedNode.open(new DataDirectory(daemon.data()), line -> {})) {
+            node.files().replace("corosync.conf", new byte[0]);
+        }
+        daemon.start();
+        Files.delete(daemon.mount("corosync.conf"));
     }
 
     /**

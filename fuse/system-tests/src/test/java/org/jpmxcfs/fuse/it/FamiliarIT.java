@@ -236,7 +236,7 @@ class FamiliarIT {
         // when, then
         assertEquals(List.of(".", ".."), lines("ls -a " + mount).subList(0, 2));
         List<String> inodes = lines("cd " + mount + " && ls -A | xargs stat -c %i");
-        assertEquals(10, inodes.size(), "six computed files, four links");
+        assertEquals(11, inodes.size(), "six computed files, four links, cluster-id");
         assertEquals(inodes.size(), Set.copyOf(inodes).size(), inodes::toString);
         assertEquals(List.of("/dev/fuse fuse"), lines("findmnt -rno SOURCE,FSTYPE " + mount));
         assertEquals(List.of(mount), lines("findmnt -t fuse -rno TARGET " + mount));

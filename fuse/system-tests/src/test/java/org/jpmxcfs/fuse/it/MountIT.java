@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -277,6 +278,22 @@ class MountIT {
             Files.write(storage, new byte[] {'x'});
             assertTrue(builtIn(".version").get("storage.cfg").asLong() > version);
         }
+    }
+
+    @Test
+    void shouldHaveAClusterIdThatNoClientChanges() throws Exception {
+        daemon = runningDaemon();
+        String id = inMount("cat cluster-id");
+        assertTrue(id.matches("[a-z2-7]{20}\n"), id);
+        assertEquals("440\n", inMount("stat -c %a cluster-id"));
+        inMount("touch other");
+
+        for (String change : List.of("tee -a", "truncate -s 0", "touch", "rm -f", "mv -f other")) {
+            String refusal = inMount("! " + change + " cluster-id </dev/null 2>&1");
+            assertTrue(refusal.contains("Permission denied"), change + ": " + refusal);
+        }
+
+        assertEquals(id, inMount("cat cluster-id"));
     }
 
     private void writeOddFile() {

@@ -90,7 +90,9 @@ class NodeIT {
         byte[] content = new byte[MEBIBYTE];
         for (int i = 0; i < TREE_MEBIBYTES; i++) {
             content[0] = (byte) i;
-            Writes.replace(Files.createFile(daemon.mount("file-" + i)), content);
+            int size = MEBIBYTE - (i == 0 ? (int) Files.size(daemon.mount("cluster-id")) : 0);
+            Writes.replace(
+                    Files.createFile(daemon.mount("file-" + i)), Arrays.copyOf(content, size));
         }
 
         // when

@@ -64,6 +64,8 @@ class NodeSeparationTest {
             Map.of(
                     "corosync.conf",
                     CONF,
+                    "cluster-id",
+                    "abcdefghijklmnopqrst\n",
                     "nodes/a/qemu-server/100.conf",
                     "memory: 1\n",
                     "nodes/a/lxc/101.conf",

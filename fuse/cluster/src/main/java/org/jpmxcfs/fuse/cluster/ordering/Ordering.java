@@ -49,6 +49,11 @@ public interface Ordering extends AutoCloseable {
         return index;
     }
 
+    /** The random seed of a new {@code cluster-id}; empty unless this node may write one now. */
+    default Optional<String> clusterIdSeed() {
+        return Optional.empty();
+    }
+
     /** Begins a comparison of the trees of all members; {@link #status} shows its result. */
     default void verify() throws RefusedException {
         throw new RefusedException(

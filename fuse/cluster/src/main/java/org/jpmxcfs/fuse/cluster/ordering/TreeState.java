@@ -10,6 +10,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.raft.node.ReplicatedState;
 
 /** The tree as the state machine of an engine, on a single node or in a cluster. */
@@ -62,6 +63,10 @@ public class TreeState implements ReplicatedState {
     private static Location byPath(Tree tree, Location at) {
         String path = at.base() == 0 ? null : tree.pathOf(at);
         return path != null && Location.isNormal(path) ? Location.of(path) : at;
+    }
+
+    boolean isOfCluster() {
+        return materializer.tree().find(CorosyncConf.PATH) != null;
     }
 
     @Override

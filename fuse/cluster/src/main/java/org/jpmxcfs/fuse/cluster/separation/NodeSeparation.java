@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -131,6 +132,9 @@ public record NodeSeparation(
         List<String> lines = new ArrayList<>();
         if (isOfCluster) {
             lines.add("corosync.conf: removed");
+            if (tree.kind(ClusterIdFile.PATH) == Kind.FILE) {
+                lines.add(ClusterIdFile.PATH + ": removed; the next start writes a new one");
+            }
             withoutOthers(node, isMember, tree).stream()
                     .flatMap(FileEdit::text)
                     .forEach(lines::add);
@@ -302,6 +306,9 @@ public record NodeSeparation(
         List<FileEdit> edits = new ArrayList<>();
         edits.add(new FileEdit(HaState.PATH, List.of(), state -> disarmed.orElse(null)));
         edits.add(FileEdit.removal("ha/crm_commands"));
+        if (tree.kind(ClusterIdFile.PATH) == Kind.FILE) {
+            edits.add(FileEdit.removal(ClusterIdFile.PATH));
+        }
         edits.addAll(others);
         List<String> own = new ArrayList<>(tree.pathsFrom(Invitations.DIRECTORY));
         tree.list(TreePaths.OWN).stream()

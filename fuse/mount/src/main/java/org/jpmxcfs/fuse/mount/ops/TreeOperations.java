@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.ComputedInodes;
 import org.jpmxcfs.fuse.files.NodeLinks;
 import org.jpmxcfs.fuse.files.Permissions;
@@ -172,7 +173,8 @@ public class TreeOperations {
             beforeContent(file);
             return virtualFiles.open(file);
         }
-        return (flags & O_WRITING) == 0 || sequencer.isQuorate() ? 0 : -Errnos.EACCES;
+        boolean isAllowed = (flags & O_WRITING) == 0 || (sequencer.isQuorate() && !isClusterId(at));
+        return isAllowed ? 0 : -Errnos.EACCES;
     }
 
     public void release(long handle) {
@@ -274,7 +276,7 @@ public class TreeOperations {
 
     /** Renames an entry. It may replace a file or an empty directory. */
     public int rename(Caller caller, Location from, Location to) {
-        return isReserved(from) || isReserved(to)
+        return isReserved(from) || isReserved(to) || isClusterId(from)
                 ? -Errnos.EACCES
                 : submit(caller, to, new Mutation.Rename(from, to));
     }
@@ -406,7 +408,7 @@ public class TreeOperations {
                     ? write.data().length
                     : synced;
         }
-        if (!sequencer.isQuorate()) {
+        if (!sequencer.isQuorate() || (isClusterId(at) && !removesDirectory(mutation))) {
             return -Errnos.EACCES;
         }
         Author author = authorOf(caller, at);
@@ -422,6 +424,16 @@ public class TreeOperations {
         }
         LOG.debug("{}: {}", mutation, outcome);
         return Errnos.result(outcome);
+    }
+
+    private boolean isClusterId(Location at) {
+        return ClusterIdFile.isAt(at, trees.get());
+    }
+
+    private boolean removesDirectory(Mutation mutation) {
+        Attributes entry =
+                mutation instanceof Mutation.Delete ? trees.get().find(mutation.at()) : null;
+        return entry != null && entry.isDirectory();
     }
 
     private static boolean isEvicted(Tree tree, Location at) {

@@ -107,6 +107,36 @@ class TreeOperationsTest {
         assertEquals(1, order.synced);
     }
 
+    @Test
+    void shouldRefuseEveryChangeOfTheClusterIdByNameAndByInode() {
+        Location id = Location.of("cluster-id");
+        assertEquals(-Errnos.EACCES, operations.create(CALLER, id));
+        assertEquals(-Errnos.EACCES, operations.makeDirectory(CALLER, id));
+        order.submit(new Mutation.Create(id));
+
+        for (Location at : List.of(id, Location.of(tree.find(id).inode()))) {
+            assertEquals(0, operations.open(at, READ_ONLY));
+            assertEquals(-Errnos.EACCES, operations.open(at, WRITE_ONLY));
+            assertEquals(-Errnos.EACCES, operations.write(CALLER, at, 0, new byte[1], 0));
+            assertEquals(-Errnos.EACCES, operations.truncate(CALLER, at, 0));
+            assertEquals(-Errnos.EACCES, operations.setMtime(CALLER, at, 9));
+            assertEquals(-Errnos.EACCES, operations.remove(CALLER, at));
+            assertEquals(-Errnos.EACCES, operations.rename(CALLER, at, FILE));
+            assertEquals(-Errnos.EACCES, operations.rename(CALLER, FILE, at));
+        }
+        assertEquals(1, order.submitted);
+    }
+
+    @Test
+    void shouldProtectNeitherADirectoryInPlaceOfTheClusterIdNorItsNameElsewhere() {
+        order.submit(new Mutation.MakeDirectory(Location.of("cluster-id")));
+        Location elsewhere = new Location(tree.find("dir").inode(), "cluster-id");
+
+        assertEquals(0, operations.remove(CALLER, Location.of("cluster-id")));
+        assertEquals(0, operations.create(CALLER, elsewhere));
+        assertEquals(0, operations.truncate(CALLER, Location.of(tree.find(elsewhere).inode()), 1));
+    }
+
     /** A named call. */
     record Call(String name, ToIntFunction<TreeOperations> run) {
         @Override

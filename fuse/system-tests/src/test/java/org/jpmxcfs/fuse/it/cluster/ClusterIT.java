@@ -82,6 +82,7 @@ class ClusterIT {
             found.add(tree(member));
         }
         assertTrue(found.get(0).containsKey("nodes/node3/qemu-server/103.conf"));
+        assertEquals(21, Files.size(cluster.member(3).path("cluster-id")));
         assertEquals(found.get(0), found.get(1));
         assertEquals(found.get(0), found.get(2));
         // A guest exists once in a cluster.
@@ -103,9 +104,9 @@ class ClusterIT {
             assertEquals(member.name(), members.get("nodename").asText());
             assertEquals("test", members.at("/cluster/name").asText());
             assertEquals(3, members.at("/cluster/nodes").asInt());
-            assertEquals(
-                    fieldNames(recorded("node1-version")),
-                    fieldNames(json(member.path(".version"))));
+            assertTrue(
+                    fieldNames(json(member.path(".version")))
+                            .containsAll(fieldNames(recorded("node1-version"))));
             Until.holds(member.name() + " shows the start of all", () -> starts(member) == 3);
         }
         Until.holds("the same log on all", () -> logs().size() == 1);
@@ -353,7 +354,9 @@ class ClusterIT {
                     entries.putAll(Snapshot.of(member.path("")));
                     entries.keySet().removeIf(path -> path.startsWith(".") || path.isEmpty());
                     entries.keySet().removeAll(List.of("local", "qemu-server", "lxc", "openvz"));
-                    return entries.values().stream().allMatch(mode -> mode.startsWith("rw"));
+                    return entries.entrySet().stream()
+                            .filter(entry -> !entry.getKey().equals("cluster-id"))
+                            .allMatch(entry -> entry.getValue().startsWith("rw"));
                 });
         return entries;
     }

@@ -38,6 +38,7 @@ final class CorosyncCluster implements AutoCloseable {
             }
             cluster.nodes.forEach(node -> node.daemon().awaitMounted());
             cluster.awaitWhole();
+            cluster.nodes.forEach(GroupNode::awaitClusterId);
             return cluster;
         } catch (IOException | AssertionError e) {
             cluster.close();

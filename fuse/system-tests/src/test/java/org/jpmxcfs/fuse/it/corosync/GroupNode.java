@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.it.corosync;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jpmxcfs.fuse.testing.Until;
 
 /** A node whose daemon takes part in a Corosync cluster, whosever program that is. */
 public interface GroupNode extends AutoCloseable {
@@ -28,4 +29,9 @@ public interface GroupNode extends AutoCloseable {
 
     @Override
     void close() throws IOException;
+
+    /** Returns when the lowest node has written the id, so that no test meets this change. */
+    default void awaitClusterId() {
+        Until.holds("the cluster has an id", () -> path("cluster-id").toFile().length() == 21);
+    }
 }

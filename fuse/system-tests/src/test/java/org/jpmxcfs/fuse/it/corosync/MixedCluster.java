@@ -54,6 +54,9 @@ public final class MixedCluster implements AutoCloseable {
                 node.start();
             }
             cluster.awaitWhole();
+            if (ownCount > 0) { // the lowest node writes it, which pmxcfs 9.1 does not
+                cluster.nodes.forEach(GroupNode::awaitClusterId);
+            }
             return cluster;
         } catch (IOException | AssertionError e) {
             cluster.close();

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
@@ -232,7 +233,8 @@ final class ClusterJoinCommand extends PrintingCommand {
             stopped.tree().guests().list().stream()
                     .filter(guest -> !guest.node().equals(name))
                     .forEach(guest -> out.println("puts aside " + path(guest)));
-            boolean isEmpty = stopped.tree().nodeCount() == 1; // the root is always there
+            boolean isEmpty =
+                    stopped.files().list("").stream().allMatch(ClusterIdFile.PATH::equals);
             return isEmpty
                     ? Optional.empty()
                     : Optional.of(FormerGuest.of(stopped.tree(), name, renumber.ids()));

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +57,9 @@ public final class CorosyncMember extends ClusterOrdering {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("corosync-watch"));
     private final OwnEngineWatch ownEngine;
     private final AuthorExchange authors;
+
+    // A retry must write the same id: a change that has timed out may still be applied.
+    private final String clusterIdSeed = UUID.randomUUID().toString();
 
     /**
      * Creates a member that has not begun; journal and materializer remain the caller's.
@@ -153,6 +157,28 @@ public final class CorosyncMember extends ClusterOrdering {
     @Override
     public Optional<List<LogLine>> log() {
         return Optional.of(engine.status.log());
+    }
+
+    @Override
+    public Optional<String> clusterIdSeed() {
+        List<Integer> configured =
+                engine.cluster.nodes().stream().map(ConfiguredCluster.Node::id).toList();
+        List<Integer> group = engine.files.readyMembers();
+        return writesClusterId(engine.nodeId(), group, engine.present, configured)
+                ? Optional.of(clusterIdSeed)
+                : Optional.empty();
+    }
+
+    /**
+     * The rule of pmxcfs: the lowest node of a group that has all nodes which Corosync reports, and
+     * a majority of the configured ones. Quorum is not enough, since a QDevice or {@code pvecm
+     * expected} can give it to nodes that have not seen the id.
+     */
+    static boolean writesClusterId(
+            int self, List<Integer> group, Set<Integer> present, List<Integer> configured) {
+        return group.indexOf(self) == 0
+                && group.containsAll(present)
+                && 2 * configured.stream().filter(present::contains).count() > configured.size();
     }
 
     @Override

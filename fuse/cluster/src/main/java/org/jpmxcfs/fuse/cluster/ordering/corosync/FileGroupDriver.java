@@ -185,6 +185,11 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         return group.isReady() && !tree.joining.isPending();
     }
 
+    /** The node ids of the group in ascending order; none unless it {@link #isReady}. */
+    synchronized List<Integer> readyMembers() {
+        return isReady() ? GroupMember.nodeIds(group.members()) : List.of();
+    }
+
     /**
      * Lets a node that has begun without a tree find out whether it has that of its cluster.
      *

@@ -248,6 +248,15 @@ public final class ClusterMember extends ClusterOrdering {
         sequencer.allowDropUpTo(journal.firstIndex() - 1);
     }
 
+    /** {@inheritDoc} All members have the same seed, so any node may write. */
+    @Override
+    public Optional<String> clusterIdSeed() {
+        boolean hasTree = config.current().isPresent();
+        return identity.kind() == Kind.NODE && hasTree && sequencer.isQuorate()
+                ? Optional.of(identity.link().clusterId())
+                : Optional.empty();
+    }
+
     @Override
     public void verify() throws RefusedException {
         Outcome outcome = sequencer.submit(new VerificationAsked());
