@@ -46,7 +46,7 @@ final class IpcTable {
         clusterLog();
         guests();
         tokens();
-        for (int number : new int[] {-1, 0, 9, 14, Integer.MAX_VALUE}) {
+        for (int number : new int[] {Integer.MIN_VALUE, 0, 9, 14, 1 << 16, (1 << 30) - 1}) {
             add("unknown request " + number, message(number), ECHRNG);
             add("unknown request " + number + " with a body", message(number, u32(1)), ECHRNG);
         }

@@ -79,7 +79,7 @@ class MetricsIT {
         assertEquals(5, value("jpmxcfs_mutations_total{kind=\"write\",outcome=\"done\"}"));
         assertEquals(1, value("jpmxcfs_mutations_total{kind=\"make_directory\",outcome=\"done\"}"));
         assertTrue(value("jpmxcfs_submit_seconds_count") >= 7);
-        assertEquals(10, value("jpmxcfs_tree_bytes"));
+        assertEquals(10 + Files.size(node.mount("cluster-id")), value("jpmxcfs_tree_bytes"));
         assertTrue(value("jpmxcfs_journal_bytes") > 0);
         assertTrue(value("jpmxcfs_journal_written_bytes_total") > 0);
         assertTrue(value("jpmxcfs_database_written_bytes_total") > 0);
