@@ -93,13 +93,18 @@ class RequestUsersTest {
         "ann access/acl user.cfg; bob access/domains domains.cfg, ann bob",
         "ann cluster/mapping/pci mapping/pci.cfg; bob:failed cluster/mapping/usb, ann",
         "ann storage priv/storage/a.pw storage.cfg; bob storage storage.cfg, ann bob",
+        "ann cluster/multipath multipath.cfg; bob cluster/multipath multipath-overrides.conf, ann bob",
+        "ann:POST nodes/node1/qemu virtual-guest/used-guest-ids, ann",
+        "ann:POST nodes/node1/lxc/100/clone virtual-guest/used-guest-ids, ann",
+        "ann cluster/sdn/vnets/v1 user.cfg, ann",
         "ann access/acl user.cfg; ann access/acl user.cfg, ann ann",
         "ann nodes/node1/qemu/100/config sdn/mac-cache.json; bob cluster/sdn/zones, API"
     })
     void shouldTellRequestsForRelatedFilesApart(String requests, String expected)
             throws IOException {
         // given
-        for (String directory : List.of("priv", "priv/storage", "sdn", "ha", "mapping")) {
+        for (String directory :
+                List.of("priv", "priv/storage", "sdn", "ha", "mapping", "virtual-guest")) {
             node.change(1, Author.UNKNOWN, new Mutation.MakeDirectory(Location.of(directory)));
         }
         long before = node.lastIndex();
@@ -229,7 +234,7 @@ class RequestUsersTest {
                 .formatted(
                         event.replaceAll(":.*", ""),
                         TIME.format(Instant.ofEpochMilli(node.nowMillis())),
-                        event.endsWith(":GET") ? "GET" : "PUT",
+                        event.matches(".*:(GET|POST)") ? event.replaceAll(".*:", "") : "PUT",
                         event.endsWith(":storage") ? "storage/nas" : "/access/acl",
                         event.matches(".*:[0-9]+") ? event.replaceAll(".*:", "") : "200",
                         event.endsWith(":failed") ? 110 : 25);

@@ -28,6 +28,7 @@ final class ChangeGrouping {
             Set.of(
                     "create",
                     "clone",
+                    "import",
                     "migrate",
                     "rollback",
                     "snapshot",

@@ -141,6 +141,17 @@ class HistoryViewTest {
     }
 
     @Test
+    void shouldMakeOneChangeOfAnImport() throws IOException {
+        String guest = vm("node1", 110);
+        long countBefore = told().lines().count();
+
+        story.later(Author.UNKNOWN).save(guest, "lock: import\n");
+        story.after(30_000).save(guest, "name: imported\n");
+
+        assertEquals(countBefore + 1, told().lines().count(), told());
+    }
+
+    @Test
     void shouldMakeOneChangeOfEachTask() throws IOException {
         String clone = vm("node1", 110);
         story.later(worker("", "")).save(clone, "lock: clone\n");

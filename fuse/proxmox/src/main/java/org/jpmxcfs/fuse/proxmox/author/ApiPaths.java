@@ -34,9 +34,10 @@ final class ApiPaths {
                     rule(
                             "nodes/([\\w.-]+)/pveproxy-ssl\\..+",
                             "/nodes/(?:$1|localhost)/certificates"),
+                    // Permissions and pools follow a VNet that is removed or changes its zone.
                     rule(
                             "user\\.cfg|domains\\.cfg|priv/(?:shadow\\.cfg|token\\.cfg|realm/.+|ldap/.+)",
-                            "/access/(?:users|groups|roles|acl|password|tfa|domains|openid/login)|/pools|DELETE /storage|DELETE /cluster/sdn"),
+                            "/access/(?:users|groups|roles|acl|password|tfa|domains|openid/login)|/pools|DELETE /storage|/cluster/sdn"),
                     rule("priv/tfa\\.cfg", "/access/(?:tfa|ticket)|(?:PUT|DELETE) /access/users"),
                     rule("storage\\.cfg|priv/(?:storage|ceph)/.+", "/storage"),
                     rule("datacenter\\.cfg", "/cluster/options"),
@@ -55,6 +56,10 @@ final class ApiPaths {
                     rule("virtual-guest/cpu-models\\.conf", "/cluster/qemu"),
                     rule("corosync\\.conf(?:\\.new)?", "/cluster/config"),
                     rule("ceph\\.conf", "/nodes/[^/]+/ceph"),
+                    rule(
+                            "virtual-guest/used-guest-ids",
+                            Matcher.quoteReplacement(NEW_GUEST.requests())),
+                    rule("multipath\\.cfg|multipath-overrides\\.conf", "/cluster/multipath"),
                     rule("priv/acme/.+", "/cluster/acme"));
 
     /** Paths whose changing requests all succeed without a result. */
