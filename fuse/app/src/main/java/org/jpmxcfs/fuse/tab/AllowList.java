@@ -39,7 +39,8 @@ final class AllowList {
             Pattern.compile(
                     """
                     status\\.cfg
-                    | (corosync|ceph|vzdump|virtual-guest/cpu-models)\\.conf | vzdump\\.cron""",
+                    | (corosync|ceph|multipath-overrides|vzdump|virtual-guest/cpu-models)\\.conf
+                    | vzdump\\.cron""",
                     Pattern.COMMENTS);
 
     /** Named only to an auditor of all of SDN, because each entry may have its own permissions. */

@@ -38,7 +38,14 @@ final class ObjectPrivileges {
         return switch (key.kind()) {
             case REPLICATION -> user.auditsAllGuests();
             case NODE_FIREWALL -> user.auditsNode(name);
-            case NODE, DATACENTER, CLUSTER_FIREWALL, JOB, HA_RESOURCE, HA_GROUP, HA_RULE ->
+            case NODE,
+                    DATACENTER,
+                    CLUSTER_FIREWALL,
+                    JOB,
+                    HA_RESOURCE,
+                    HA_GROUP,
+                    HA_RULE,
+                    MULTIPATH ->
                     user.auditsDatacenter();
             case USER -> mayReadUser(name);
             case TOKEN -> mayReadUser(name.substring(0, Math.max(0, name.lastIndexOf('!'))));

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
@@ -17,6 +16,8 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
@@ -43,9 +44,6 @@ record TabRows(AllowList allowed, TabQuery query) {
                     Map.entry(Event.SnapshotTaken.class, "snapshot taken"),
                     Map.entry(Event.SnapshotDeleted.class, "snapshot deleted"),
                     Map.entry(Event.Migrated.class, "migrated"));
-
-    /** Proxmox generates these for a guest, so they are listed only in the row of an edit. */
-    private static final Set<String> GENERATED = Set.of("meta", "vmgenid");
 
     /** Of one change; a takeover may replace every guest. */
     private static final int ROWS_MAX = 100;
@@ -89,7 +87,7 @@ record TabRows(AllowList allowed, TabQuery query) {
                         .findFirst()
                         .orElse(CHANGED);
         if (object.key().kind().isGuest() && !word.equals(CHANGED)) {
-            settings.removeIf(setting -> GENERATED.contains(setting.name()));
+            settings.removeIf(setting -> Schema.ofGuest(setting.name()).is(Trait.GENERATED));
         }
         boolean isFirstSeen = word.equals(CREATED) && head.takeover().isPresent();
         boolean isUndoable =

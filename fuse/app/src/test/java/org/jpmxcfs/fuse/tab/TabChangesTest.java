@@ -344,6 +344,20 @@ class TabChangesTest {
     }
 
     @Test
+    void shouldShowMultipathOnlyToWhoAuditsTheDatacenter() throws IOException {
+        history.save("a@pve", "multipath.cfg", "wwid: 36a\n\tno-path-retry queue\n");
+        history.save("a@pve", "multipath-overrides.conf", "defaults {\n}\n");
+
+        List<Row> rows = rows(user("c@pve", "/=Sys.Audit"), ALL);
+
+        assertEquals(
+                List.of("file multipath-overrides.conf", "multipath 36a"),
+                rows.stream().map(Row::object).toList());
+        assertTrue(rows.get(1).settings().contains(new Setting("no-path-retry", null, "queue")));
+        assertEquals(List.of(), rows(user("c@pve", "/=Sys.Syslog"), ALL));
+    }
+
+    @Test
     void shouldListWhatProxmoxGeneratesOnlyWhenItIsEdited() throws IOException {
         String guest = "cores: 1\nmeta: ctime=1\nvmgenid: ";
         history.save("a@pve", WEB, guest + "1-1\n");

@@ -3,9 +3,11 @@ package org.jpmxcfs.fuse.proxmox;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
 /**
  * A setting of a guest that names a volume with the guest's data, whatever the name of the volume.
@@ -16,9 +18,6 @@ import java.util.stream.Stream;
 public record Disk(String setting, String value, String volume) {
     /** A volume id, which begins with the name of its storage. */
     private static final Pattern VOLUME = Pattern.compile("[A-Za-z][\\w.-]*+:(\\S.*)");
-
-    /** The settings beside disks that name volumes, in any of their options. */
-    private static final Set<String> WITH_VOLUMES = Set.of("vmstate", "hookscript", "cicustom");
 
     /** The image of a CD, or a size: a pending {@code local:8} asks for a new volume. */
     private static final Pattern WITHOUT_DATA = Pattern.compile("iso/.*|\\d+(\\.\\d+)?");
@@ -42,12 +41,12 @@ public record Disk(String setting, String value, String volume) {
 
     /** The ids of all volumes in a setting of a guest, also those of CDs and snippets. */
     public static Stream<Field> volumesIn(Field setting) {
-        Optional<Device> disk = Device.of(setting.name()).filter(Device::isDisk);
-        if (disk.isEmpty() && !WITH_VOLUMES.contains(setting.name())) {
+        SettingRow row = Schema.ofGuest(setting.name());
+        if (row.referent().filter(named -> named.place().equals("volumes")).isEmpty()) {
             return Stream.empty();
         }
         return setting.options().stream()
-                .filter(option -> disk.isEmpty() || disk.get().isDefaultKey(option.name()))
+                .filter(option -> !row.is(Trait.DISK) || row.isDefaultKey(option.name()))
                 .filter(option -> VOLUME.matcher(option.value()).matches());
     }
 

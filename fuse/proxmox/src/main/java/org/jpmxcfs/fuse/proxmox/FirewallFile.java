@@ -22,6 +22,9 @@ import org.jpmxcfs.fuse.proxmox.FirewallLine.Header;
 public final class FirewallFile {
     public static final String OF_CLUSTER = "firewall/cluster.fw";
 
+    /** The path of a guest's firewall. Its group is the guest's id. */
+    public static final Pattern OF_GUEST = Pattern.compile("firewall/([1-9]\\d{0,9})\\.fw");
+
     /** Proxmox removes these at both ends of a line, and not a carriage return. */
     private static final Pattern BLANKS = Pattern.compile("^\\h+|(?<!\\h)\\h+\\z");
 

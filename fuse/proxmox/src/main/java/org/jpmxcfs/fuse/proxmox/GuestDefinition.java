@@ -30,8 +30,6 @@ public record GuestDefinition(String text, List<Option> options) {
 
     private static final Predicate<String> IS_OWNED = Pattern.compile(OWNED + "\\d").asPredicate();
     private static final Pattern UUID = Pattern.compile("\\buuid=([0-9A-Fa-f-]{36})");
-    private static final Pattern MAC =
-            Pattern.compile("\\b((?:[0-9A-Fa-f]{2}:){5}[0-9A-Fa-f]{2})\\b");
 
     public GuestDefinition(String text) {
         this(text, OptionsFile.GUEST.read(text, Diagnostic.DISCARD));
@@ -92,7 +90,7 @@ public record GuestDefinition(String text, List<Option> options) {
 
     /** The MAC addresses of its network cards, in lower case. */
     public Set<String> networkCards() {
-        return found(Device.NET::matches, MAC);
+        return found(Device.NET::matches, Device.MAC);
     }
 
     private Set<String> found(Predicate<String> isSetting, Pattern identity) {

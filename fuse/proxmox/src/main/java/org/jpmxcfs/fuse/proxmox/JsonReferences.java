@@ -3,20 +3,33 @@ package org.jpmxcfs.fuse.proxmox;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.Reference.Target;
 import org.jpmxcfs.fuse.proxmox.References.Change;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 
-/** The files of SDN in JSON: a copy of the section files as they were applied, and addresses. */
+/**
+ * The names in JSON: in the expression of a matcher, and in the files of SDN, which are a copy of
+ * the section files as they were applied, and addresses.
+ */
 public final class JsonReferences {
+    /** The property of a matcher that has its conditions as a tree. */
+    static final String EXPRESSION = "expression";
+
+    private static final Pattern HOST = Pattern.compile("[\\w.-]+");
+    private static final Pattern EXACT_REGEX = Pattern.compile("\\^([\\w-]+)\\$");
     private static final String APPLIED = "sdn/.running-config";
     public static final String ADDRESSES = "sdn/pve-ipam-state.json";
     public static final Set<String> PATHS = Set.of(APPLIED, ADDRESSES, "sdn/mac-cache.json");
@@ -44,6 +57,69 @@ public final class JsonReferences {
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }
+    }
+
+    /**
+     * Changes the nodes in an expression. A test of nodes that are all gone becomes the constant
+     * false, so that it decides as before about all other nodes, also below a negation.
+     *
+     * @return empty if the change leaves an expression that never matches
+     */
+    static Optional<String> changeExpression(String text, Change change) {
+        try {
+            JsonNode present = MAPPER.readTree(Names.toText(text));
+            JsonNode next = present.deepCopy();
+            next.findParents("match").forEach(test -> changeTest((ObjectNode) test, change));
+            if (next.equals(present)) {
+                return Optional.of(text);
+            }
+            return isFalse(next) ? Optional.empty() : Optional.of(Names.ofText(next.toString()));
+        } catch (JsonProcessingException notJson) {
+            return Optional.of(text);
+        }
+    }
+
+    private static void changeTest(ObjectNode test, Change change) {
+        if (!(test.get("match") instanceof ObjectNode match)
+                || !match.path("field").asText().equals("hostname")) {
+            return;
+        }
+        Matcher regex = EXACT_REGEX.matcher(match.path("regex").asText());
+        boolean isGone = false;
+        if (regex.matches()) {
+            Optional<String> node = change.of(Target.NODE, regex.group(1));
+            node.ifPresent(name -> match.put("regex", "^" + name + "$"));
+            isGone = node.isEmpty();
+        } else if (match.get("values") instanceof ArrayNode present && !present.isEmpty()) {
+            ArrayNode next = match.putArray("values");
+            for (JsonNode value : present) {
+                if (value.isTextual() && HOST.matcher(value.asText()).matches()) {
+                    change.of(Target.NODE, value.asText()).ifPresent(next::add);
+                } else {
+                    next.add(value);
+                }
+            }
+            isGone = next.isEmpty();
+        }
+        if (isGone) {
+            test.removeAll().put("constant", false);
+        }
+    }
+
+    /** Whether an expression is certain not to match. */
+    private static boolean isFalse(JsonNode expression) {
+        if (expression.size() != 1 || !expression.isObject()) {
+            return false;
+        }
+        String operator = expression.fieldNames().next();
+        List<Boolean> areFalse = new ArrayList<>();
+        expression.get(operator).forEach(operand -> areFalse.add(isFalse(operand)));
+        return switch (operator) {
+            case "constant" -> !expression.get(operator).asBoolean(true);
+            case "all-of" -> areFalse.contains(true);
+            case "any-of", "one-of" -> !areFalse.contains(false);
+            default -> false;
+        };
     }
 
     /** Removes the addresses of guests, which have their id or that of a network card. */

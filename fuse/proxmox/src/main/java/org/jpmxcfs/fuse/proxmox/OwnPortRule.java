@@ -7,7 +7,7 @@ import org.jpmxcfs.log.model.Names;
 
 /** The form of the firewall rules that this program writes for the port of a Raft cluster. */
 public final class OwnPortRule {
-    public static final String PATH = "firewall/cluster.fw";
+    public static final String PATH = FirewallFile.OF_CLUSTER;
 
     public static final Pattern FORM =
             Pattern.compile(

@@ -1,8 +1,6 @@
 package org.jpmxcfs.fuse.proxmox;
 
-import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.EMPTY_LIST;
 import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.KEEP;
-import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.REMOVE_PLACE;
 import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.REMOVE_SECTION;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.CONTROLLER;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.CPU_MODEL;
@@ -19,16 +17,26 @@ import static org.jpmxcfs.fuse.proxmox.Reference.Target.USER;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.VNET;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.ZONE;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Referent;
 
 /**
- * A place in a configuration file that names something else. {@link #TABLE} has all of them.
+ * A place in a configuration file that names something else. {@link #TABLE} has all of them; those
+ * in settings come from the rows of the {@link Schema}.
  *
  * @param file its path in the tree, or {@link #GUESTS}
  * @param places finds the lists of names in a field of a line, as the file's reader has split it
@@ -87,83 +95,43 @@ public record Reference(
         KEEP
     }
 
-    /** All places, those of HA first: it acts on them by itself. */
-    static final List<Reference> TABLE =
+    /** The sections that belong to a guest, and have its id. */
+    private static final List<Reference> OF_GUESTS =
+            List.of(id("ha/resources.cfg", "vm|ct", GUEST), id("replication.cfg", "local", GUEST));
+
+    /** The other places that are in no setting. */
+    private static final List<Reference> OUTSIDE_SETTINGS =
             List.of(
-                    part(
-                            "ha/resources.cfg",
-                            name -> name.matches(HEADER + "(vm|ct)"),
-                            "(.+)",
-                            GUEST,
-                            REMOVE_SECTION),
-                    property("ha/resources.cfg", "group", GROUP, REMOVE_PLACE),
-                    property("ha/rules.cfg", "nodes", NODE, REMOVE_SECTION),
-                    property("ha/rules.cfg", "resources", GUEST, REMOVE_SECTION),
-                    property("ha/groups.cfg", "nodes", NODE, REMOVE_SECTION),
                     line("ha/fence.cfg", "connect\\s+\\S+\\s+node=([\\w-]+)"),
-                    part(
-                            "replication.cfg",
-                            name -> name.matches(HEADER + "local"),
-                            "(.+)",
-                            GUEST,
-                            REMOVE_SECTION),
-                    property("replication.cfg", "target", NODE, REMOVE_SECTION),
-                    property("replication.cfg", "source", NODE, REMOVE_PLACE),
-                    property("jobs.cfg", "node", NODE, REMOVE_SECTION),
-                    property("jobs.cfg", "vmid", GUEST, REMOVE_SECTION),
-                    property("jobs.cfg", "exclude", GUEST, REMOVE_PLACE),
-                    property("jobs.cfg", "pool", POOL, KEEP),
-                    property("jobs.cfg", "storage", STORAGE, KEEP),
-                    option("jobs.cfg", "fleecing", "storage", STORAGE, KEEP),
-                    property(CronJob.PATH, "node", NODE, REMOVE_SECTION),
-                    property(CronJob.PATH, "vmid", GUEST, REMOVE_SECTION),
-                    property(CronJob.PATH, "exclude", GUEST, REMOVE_PLACE),
-                    property(CronJob.PATH, "pool", POOL, KEEP),
-                    property(CronJob.PATH, "storage", STORAGE, KEEP),
-                    property("storage.cfg", "nodes", NODE, REMOVE_SECTION),
-                    part("storage.cfg", "base"::equals, "([^:\\s]+):", STORAGE, KEEP),
-                    property("sdn/zones.cfg", "nodes", NODE, REMOVE_SECTION),
-                    property("sdn/zones.cfg", "exitnodes", NODE, REMOVE_PLACE),
-                    property("sdn/zones.cfg", "exitnodes-primary", NODE, REMOVE_PLACE),
-                    property("sdn/zones.cfg", "controller", CONTROLLER, KEEP),
-                    property("sdn/zones.cfg", "ipam", IPAM, KEEP),
-                    property("sdn/zones.cfg", "dns", DNS_SERVER, KEEP),
-                    property("sdn/zones.cfg", "reversedns", DNS_SERVER, KEEP),
-                    property("sdn/vnets.cfg", "zone", ZONE, REMOVE_SECTION),
-                    property("sdn/subnets.cfg", "vnet", VNET, REMOVE_SECTION),
-                    property("sdn/controllers.cfg", "node", NODE, REMOVE_SECTION),
                     part(
                             "sdn/fabrics.cfg",
                             name -> name.startsWith(HEADER) && name.endsWith("_node"),
                             "[^_]+_(.+)",
                             NODE,
                             REMOVE_SECTION),
-                    option("sdn/fabrics.cfg", "peers", "node", NODE, REMOVE_PLACE),
-                    id("priv/wg-keys.cfg", NODE),
-                    option("mapping/pci.cfg", "map", "node", NODE, REMOVE_SECTION),
-                    option("mapping/usb.cfg", "map", "node", NODE, REMOVE_SECTION),
-                    option("mapping/directory.cfg", "map", "node", NODE, REMOVE_SECTION),
-                    matcher("exact:hostname=(\\S.*)"),
-                    matcher("regex:hostname=\\^([\\w-]+)\\$$"),
-                    property(UserFile.PATH, "pool vms", GUEST, EMPTY_LIST),
-                    property(UserFile.PATH, "pool storage", STORAGE, EMPTY_LIST),
+                    id("priv/wg-keys.cfg", ".*", NODE),
                     aclPath("/nodes/([^/]+)", NODE, REMOVE_SECTION),
                     aclPath("/vms/([^/]+)", GUEST, REMOVE_SECTION),
                     aclPath("/storage/([^/]+)", STORAGE, REMOVE_SECTION),
                     aclPath("/pool/(.+)", POOL, KEEP),
-                    property(UserFile.PATH, "acl users", USER, KEEP),
-                    property(UserFile.PATH, "acl roles", ROLE, KEEP),
-                    property(UserFile.PATH, "group users", USER, EMPTY_LIST),
+                    part(UserFile.PATH, "acl users"::equals, "(.*)", USER, KEEP),
+                    part(UserFile.PATH, "acl roles"::equals, "(.*)", ROLE, KEEP),
                     line("priv/authorized_keys", "[^#].*\\sroot@(\\S+)\\s*$"),
-                    line("priv/known_hosts", "([^#@|\\s]\\S*)\\s"),
-                    part(
-                            GUESTS,
-                            "cpu"::equals,
-                            "(?:.*,)?(?:cputype=)?custom-([^,]+)",
-                            CPU_MODEL,
-                            KEEP),
-                    new Reference(GUESTS, Reference::storagesIn, STORAGE, KEEP),
-                    new Reference(GUESTS, Reference::mappingsIn, MAPPING, KEEP));
+                    line("priv/known_hosts", "([^#@|\\s]\\S*)\\s"));
+
+    /** The places in values that the rows name. The group that matches is a list of names. */
+    private static final Map<String, String> FORMS =
+            Map.of(
+                    "volume-id", "([^:\\s]+):",
+                    "custom-cpu", "(?:.*,)?(?:cputype=)?custom-([^,]+)",
+                    "match-field", "exact:hostname=(\\S.*)|regex:hostname=\\^([\\w-]+)\\$$");
+
+    /** All places. Those of HA are first: it acts on them by itself. */
+    static final List<Reference> TABLE =
+            Stream.of(OF_GUESTS, inSettings(), OUTSIDE_SETTINGS)
+                    .flatMap(List::stream)
+                    .sorted(Comparator.comparing(row -> !row.file.startsWith("ha/")))
+                    .toList();
 
     /** Services that keep the name of their node from their start on. */
     public static final List<String> SERVICES =
@@ -200,76 +168,103 @@ public record Reference(
         return fields.stream().flatMap(places);
     }
 
-    /** The id of a section is that of something else. */
-    private static Reference id(String file, Target target) {
-        return part(file, name -> name.startsWith(HEADER), "(.+)", target, REMOVE_SECTION);
+    /** The id of a section of these types is that of something else. */
+    private static Reference id(String file, String types, Target target) {
+        return part(
+                file,
+                Pattern.compile(HEADER + "(?:" + types + ")").asMatchPredicate(),
+                "(.+)",
+                target,
+                REMOVE_SECTION);
     }
 
-    /** A field that is a list of names. */
-    private static Reference property(String file, String key, Target target, IfGone ifGone) {
-        return new Reference(file, field -> named(key, Stream.of(field)), target, ifGone);
+    private static List<Reference> inSettings() {
+        List<Reference> all = new ArrayList<>();
+        Set<Referent> ofGuests = new HashSet<>(); // one for all disks: guests have many settings
+        for (SettingRow row : Schema.rows()) {
+            if (row.referent().isEmpty()) {
+                continue;
+            }
+            for (ObjectKind kind : row.kinds()) {
+                if (kind.isSection()) {
+                    all.add(of(row, kind.sectionFile().orElseThrow(), isOf(kind, row)));
+                } else if (!kind.isGuest()) {
+                    all.add(of(row, UserFile.PATH, (kind.label() + " " + row.name())::equals));
+                } else if (ofGuests.add(row.referent().get())) {
+                    all.add(
+                            of(
+                                    row,
+                                    GUESTS,
+                                    it -> Schema.ofGuest(it).referent().equals(row.referent())));
+                }
+                if (kind == ObjectKind.JOB) {
+                    all.add(of(row, CronJob.PATH, isOf(kind, row)));
+                }
+            }
+        }
+        return all;
     }
 
-    /** An option of a property such as {@code map id=10de:1,node=pve1}. */
-    private static Reference option(
-            String file, String key, String option, Target target, IfGone ifGone) {
+    private static Predicate<String> isOf(ObjectKind kind, SettingRow row) {
+        return setting -> Schema.of(kind, setting).name().equals(row.name());
+    }
+
+    private static Reference of(SettingRow row, String file, Predicate<String> isField) {
+        Referent referent = row.referent().orElseThrow();
+        Function<Field, Stream<Field>> places = placesNamed(referent.place(), row);
         return new Reference(
                 file,
-                field ->
-                        named(key, Stream.of(field))
-                                .flatMap(it -> named(option, it.options().stream())),
-                target,
-                ifGone);
+                field -> isField.test(field.name()) ? places.apply(field) : Stream.empty(),
+                Target.valueOf(SettingRow.constantOf(referent.target())),
+                IfGone.valueOf(SettingRow.constantOf(referent.ifGone())));
     }
 
-    private static Stream<Field> named(String name, Stream<Field> fields) {
-        return fields.filter(field -> field.name().equals(name));
+    private static Function<Field, Stream<Field>> placesNamed(String place, SettingRow row) {
+        String[] words = place.split(":", 2);
+        return switch (words[0]) {
+            case "list", JsonReferences.EXPRESSION -> Stream::of;
+            case "volumes" -> Reference::storagesIn;
+            case "option" -> {
+                Predicate<String> isKey =
+                        row.isDefaultKey(words[1]) ? row::isDefaultKey : words[1]::equals;
+                yield field -> field.options().stream().filter(it -> isKey.test(it.name()));
+            }
+            default -> group(Objects.requireNonNull(FORMS.get(place), place));
+        };
     }
 
     private static Reference aclPath(String form, Target target, IfGone ifGone) {
         return part(UserFile.PATH, "acl path"::equals, form, target, ifGone);
     }
 
-    private static Reference matcher(String form) {
-        return part("notifications.cfg", "match-field"::equals, form, NODE, REMOVE_SECTION);
-    }
-
     private static Reference line(String file, String form) {
         return part(file, LINE::equals, form, NODE, REMOVE_SECTION);
     }
 
-    /** The first group of a pattern that the value of a field begins with. */
     private static Reference part(
             String file, Predicate<String> isField, String form, Target target, IfGone ifGone) {
+        Function<Field, Stream<Field>> places = group(form);
+        return new Reference(
+                file,
+                field -> isField.test(field.name()) ? places.apply(field) : Stream.empty(),
+                target,
+                ifGone);
+    }
+
+    /** Finds the group that takes part in a match of a pattern at the start of a value. */
+    private static Function<Field, Stream<Field>> group(String form) {
         Pattern pattern = Pattern.compile(form, Pattern.DOTALL);
-        Function<Field, Stream<Field>> places =
-                field -> {
-                    if (!isField.test(field.name())) {
-                        return Stream.empty();
-                    }
-                    Matcher names = pattern.matcher(field.value());
-                    return names.lookingAt()
-                            ? Stream.of(field.part(names.start(1), names.end(1)))
-                            : Stream.empty();
-                };
-        return new Reference(file, places, target, ifGone);
+        return field -> {
+            Matcher names = pattern.matcher(field.value());
+            if (!names.lookingAt()) {
+                return Stream.empty();
+            }
+            int group = names.start(1) >= 0 ? 1 : 2;
+            return Stream.of(field.part(names.start(group), names.end(group)));
+        };
     }
 
     private static Stream<Field> storagesIn(Field setting) {
         return Disk.volumesIn(setting).map(id -> id.part(0, Disk.storageOf(id.value()).length()));
-    }
-
-    private static Stream<Field> mappingsIn(Field setting) {
-        return Device.of(setting.name()).stream()
-                .flatMap(
-                        device ->
-                                switch (device) {
-                                    case HOSTPCI, USB ->
-                                            named("mapping", setting.options().stream());
-                                    case VIRTIOFS ->
-                                            setting.options().stream()
-                                                    .filter(it -> device.isDefaultKey(it.name()));
-                                    default -> Stream.empty();
-                                });
     }
 }

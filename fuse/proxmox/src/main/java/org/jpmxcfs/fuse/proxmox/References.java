@@ -204,7 +204,11 @@ public final class References {
                 lines.isEmpty()
                         || (path.equals(NOTIFICATIONS)
                                 && lines.stream()
-                                        .noneMatch(line -> line.strip().startsWith("match-")));
+                                        .noneMatch(
+                                                line ->
+                                                        line.strip()
+                                                                .matches(
+                                                                        "(?s)(match-|expression\\s).*")));
         return isPointless ? Optional.empty() : Optional.of(Section.of(lines));
     }
 
@@ -219,7 +223,7 @@ public final class References {
                 int copied = 0;
                 boolean isRemoved = false;
                 for (Field place : row.placesIn(fieldsIn(path, line)).toList()) {
-                    Optional<String> names = inList(row.target(), place.value(), change);
+                    Optional<String> names = inPlace(row.target(), place, change);
                     if (names.isEmpty() && row.ifGone() == IfGone.KEEP) {
                         names = Optional.of(place.value());
                     }
@@ -244,6 +248,16 @@ public final class References {
             lines = next;
         }
         return lines;
+    }
+
+    private static Optional<String> inPlace(Target target, Field place, Change change) {
+        return isExpression(place)
+                ? JsonReferences.changeExpression(place.value(), change)
+                : inList(target, place.value(), change);
+    }
+
+    private static boolean isExpression(Field place) {
+        return place.name().equals(JsonReferences.EXPRESSION);
     }
 
     /** Changes a list such as {@code node1:2,node2}; empty if nothing is left of it. */
@@ -301,18 +315,23 @@ public final class References {
                     return Optional.of(name);
                 };
         for (Reference row : rows) {
-            row.placesIn(fields)
-                    .flatMap(place -> SectionFile.items(place.value()).stream())
-                    .forEach(item -> inItem(row.target(), item, noting));
+            for (Field place : row.placesIn(fields).toList()) {
+                if (isExpression(place)) {
+                    JsonReferences.changeExpression(place.value(), noting);
+                } else {
+                    SectionFile.items(place.value())
+                            .forEach(it -> inItem(row.target(), it, noting));
+                }
+            }
         }
         return found;
     }
 
-    /** The place in a line that names nodes or guests; empty if there is none. */
+    /** The place in a line that lists nodes or guests; empty if there is none. */
     public static Optional<Reference> membersIn(String path, String line) {
         return in(path).stream()
                 .filter(row -> row.target() == Target.NODE || row.target() == Target.GUEST)
-                .filter(row -> row.placesIn(fieldsIn(path, line)).findAny().isPresent())
+                .filter(row -> row.placesIn(fieldsIn(path, line)).anyMatch(it -> !isExpression(it)))
                 .findFirst();
     }
 

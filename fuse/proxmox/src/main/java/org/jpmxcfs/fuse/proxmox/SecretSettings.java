@@ -229,7 +229,8 @@ public final class SecretSettings {
     private static boolean isSecretName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return SECRET_WORD.matcher(lower).find()
-                && SECRET_WORD.matcher(EXCEPTION.matcher(lower).replaceAll(" ")).find();
+                && SECRET_WORD.matcher(EXCEPTION.matcher(lower).replaceAll(" ")).find()
+                && Schema.ofAnyKind(name).map(SettingRow::hasSecret).orElse(true);
     }
 
     /** Whether a value is no secret although its name suggests one. */

@@ -19,6 +19,8 @@ import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReferencesTest {
     private static final Map<String, String> FILES =
@@ -239,6 +241,71 @@ class ReferencesTest {
         Map<String, String> after = after(References.renamed(files, "b", "c"));
 
         assertEquals(matcher.replace(", b", ", c"), after.get("notifications.cfg"));
+    }
+
+    @Test
+    void shouldFollowNodesInMultipathDevices() throws IOException {
+        String both = "wwid: 36a\n\tnodes a,b\n\n";
+        Files.writeString(tree.resolve("multipath.cfg"), both + "wwid: 36b\n\tnodes b\n");
+
+        assertEquals(
+                "wwid: 36a\n\tnodes a,c\n\nwwid: 36b\n\tnodes c\n",
+                after(References.renamed(files, "b", "c")).get("multipath.cfg"));
+        assertEquals(
+                "wwid: 36a\n\tnodes a",
+                after(References.without(files, List.of("b"))).get("multipath.cfg").strip());
+    }
+
+    /** {@code <a b>} is a test for these hosts, {@code <^b$>} one by a regular expression. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    <a b>                                 | <a c>                                 | <a>
+                    <b>                                   | <c>                                   | ''
+                    <^b$>                                 | <^c$>                                 | ''
+                    {"not":<b>}                           | {"not":<c>}                           | {"not":{"constant":false}}
+                    {"all-of":[<a>,{"one-of":[<b>]}]}     | {"all-of":[<a>,{"one-of":[<c>]}]}     | ''
+                    {"any-of":[<b>,{"future":"ä"},<^b>]}  | {"any-of":[<c>,{"future":"ä"},<^b>]}  | {"any-of":[{"constant":false},{"future":"ä"},<^b>]}
+                    """)
+    void shouldFollowNodesInTheExpressionOfAMatcher(String before, String renamed, String without)
+            throws IOException {
+        String others =
+                matcher("job", "{\"match\": {\"field\":\"job-id\",\"values\":[\"b\"]}}")
+                        + matcher("bad", "{b");
+        Files.writeString(tree.resolve("notifications.cfg"), matcher("m", before) + others);
+
+        assertEquals(
+                matcher("m", renamed) + others,
+                after(References.renamed(files, "b", "c")).get("notifications.cfg"));
+        assertEquals(
+                (without.isEmpty() ? "" : matcher("m", without)) + others,
+                after(References.without(files, List.of("b"))).get("notifications.cfg"));
+    }
+
+    @Test
+    void shouldFindTheNodesOfAnExpressionButNotMergeThemAsAList() {
+        String text = matcher("m", "{\"not\":<a b>}");
+        SectionFile.Section section =
+                References.partsOf("notifications.cfg", text).sections().get(0);
+
+        assertEquals(
+                List.of("a", "b"),
+                References.names("notifications.cfg", section).stream()
+                        .map(References.Named::name)
+                        .toList());
+        assertTrue(References.membersIn("notifications.cfg", section.lines().get(1)).isEmpty());
+    }
+
+    private static String matcher(String id, String expression) {
+        String test = "{\"match\":{\"type\":\"field\",\"field\":\"hostname\",%s}}";
+        String json =
+                expression
+                        .replaceAll("<(\\^.*?)>", test.formatted("\"regex\":\"$1\""))
+                        .replaceAll("<(\\w)>", test.formatted("\"values\":[\"$1\"]"))
+                        .replaceAll("<(\\w) (\\w)>", test.formatted("\"values\":[\"$1\",\"$2\"]"));
+        return "matcher: %s\n\texpression %s\n\ttarget mail-to-root\n\n".formatted(id, json);
     }
 
     @Test

@@ -18,6 +18,8 @@ class SecretSettingsTest {
                 "#cipassword: SECRET",
                 "lxc.environment.runtime: SECRET",
                 "lxc.environment = SECRET",
+                "lxc.future.password = SECRET",
+                "token-policy: max-lifetime=1,secret=SECRET",
                 "\tclient-key SECRET",
                 "        token SECRET",
                 "\tkey SECRET",
@@ -65,6 +67,7 @@ class SecretSettingsTest {
     @ValueSource(
             strings = {
                 "keyboard: de",
+                "token-policy: max-lifetime=7776000,require-expiry=1",
                 "\tkeyboard de",
                 "sshkeys: ssh-ed25519%20AAAA",
                 "\tcertkey /etc/ssl/ldap.key",

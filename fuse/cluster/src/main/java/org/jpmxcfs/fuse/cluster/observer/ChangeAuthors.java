@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.cluster.observer.LocalWriters.Writer;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClusterNodes;
+import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.HaState;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers.Mark;
@@ -34,7 +35,6 @@ final class ChangeAuthors implements AutoCloseable {
     private static final long EVENT_WAIT_MILLIS = 5;
     private static final long LOG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final Pattern TEMPORARY = Pattern.compile(".+\\.tmp\\.([0-9]{1,9})");
-    private static final Pattern GUEST_FIREWALL = Pattern.compile("firewall/([0-9]+)\\.fw");
     private static final Author HA_MANAGER = new Author(0, Author.NO_LOGIN, 0, "pve-ha-crm");
 
     private final Supplier<Tree> tree;
@@ -160,7 +160,7 @@ final class ChangeAuthors implements AutoCloseable {
             return saver(change, Integer.parseInt(temporary.group(1)), guest);
         }
         if (change.mutation instanceof Mutation.Delete) {
-            Matcher firewall = GUEST_FIREWALL.matcher(change.path);
+            Matcher firewall = FirewallFile.OF_GUEST.matcher(change.path);
             if (firewall.matches()) {
                 return users(change).ofDeletion(firewall.group(1));
             }

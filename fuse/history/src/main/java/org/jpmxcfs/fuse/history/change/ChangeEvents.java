@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -19,12 +18,6 @@ import org.jpmxcfs.materializer.views.GuestPath;
 final class ChangeEvents {
     /** With more creations and removals in a change, none counts as the cause of the others. */
     private static final int DEPENDENTS_MAX = 20;
-
-    private static final Set<ObjectKey> BUILT_IN =
-            Set.of(
-                    new ObjectKey(ObjectKind.USER, "root@pam"),
-                    new ObjectKey(ObjectKind.REALM, "pam"),
-                    new ObjectKey(ObjectKind.REALM, "pve"));
 
     private final Change change;
     private final FileEvents files;
@@ -118,9 +111,9 @@ final class ChangeEvents {
                 || (change.files().size() == 1 && file.objects().size() == 1)) {
             return false;
         }
-        return BUILT_IN.contains(key)
-                || (key.equals(new ObjectKey(ObjectKind.STORAGE, "local"))
-                        && sections.get(0)
+        return key.isBuiltIn()
+                && (key.kind() != ObjectKind.STORAGE
+                        || sections.get(0)
                                 .setting("path")
                                 .flatMap(SettingChange::after)
                                 .equals(Optional.of("/var/lib/vz")));

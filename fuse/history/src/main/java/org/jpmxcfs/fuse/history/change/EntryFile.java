@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -18,8 +19,8 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncException;
  * names of the entries that changed, and never their values.
  */
 public enum EntryFile {
-    PASSWORDS("priv/shadow.cfg", ObjectKind.USER),
-    TOKENS("priv/token.cfg", ObjectKind.TOKEN),
+    PASSWORDS(SecretFile.PASSWORDS.path(), ObjectKind.USER),
+    TOKENS(SecretFile.TOKENS.path(), ObjectKind.TOKEN),
     MEMBERS(CorosyncConf.PATH, ObjectKind.NODE);
 
     private static final Pattern PASSWORD = Pattern.compile("(?m)^([^\\s:#]+):([^\\s:]+):");

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.GuestValues;
@@ -14,15 +13,14 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
 /**
  * Recognises the events of one guest. Each event takes the settings that it explains; the rest is
  * an edit.
  */
 final class GuestEvents {
-    /** What Proxmox notes for itself while a task runs, or as its side effect. */
-    private static final Set<String> BOOKKEEPING = Set.of("lock", "parent", "snapstate");
-
     /** The snapshot from which a container is backed up. */
     private static final String BACKUP_SNAPSHOT = "vzdump";
 
@@ -195,7 +193,8 @@ final class GuestEvents {
                 settings.stream()
                         .collect(
                                 Collectors.partitioningBy(
-                                        setting -> BOOKKEEPING.contains(setting.name())));
+                                        setting ->
+                                                Schema.ofGuest(setting.name()).is(Trait.ROUTINE)));
         if (!byBookkeeping.get(false).isEmpty()) {
             events.add(
                     new Event.Edited(

@@ -10,7 +10,6 @@ import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.proxmox.UserFile;
-import org.jpmxcfs.fuse.proxmox.objects.Dependencies;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
@@ -35,7 +34,7 @@ final class Dependents {
         for (ObjectChange change :
                 ObjectFile.changes(action.path(), action.present(), action.wanted())) {
             ObjectKey key = change.key();
-            if (change.effect() == Effect.REMOVED && !Dependencies.isBuiltIn(key)) {
+            if (change.effect() == Effect.REMOVED && !key.isBuiltIn()) {
                 dependents.addRemoval(key);
             } else if (change.effect() == Effect.CHANGED
                     && key.kind() == ObjectKind.ZONE

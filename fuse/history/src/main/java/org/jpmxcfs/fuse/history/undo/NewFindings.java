@@ -80,7 +80,7 @@ final class NewFindings {
         if (isSet(settings, "protection")) {
             findings.add(name + ": it is protected from removal");
         }
-        addFirewall(draft, "firewall/%d.fw".formatted(guest.id()), findings);
+        addFirewall(draft, guest.firewall(), findings);
         if (isSet(settings, "template")) {
             List<Disk> bases = Disk.in(settings);
             for (GuestPath other : draft.guests()) {

@@ -124,7 +124,7 @@ final class ReusedNames {
     }
 
     private void note(ChangeHead change, ObjectChange object) {
-        if (broughtBack.contains(object.key()) || Dependencies.isBuiltIn(object.key())) {
+        if (broughtBack.contains(object.key()) || object.key().isBuiltIn()) {
             return;
         }
         if (object.effect() == ObjectChange.Effect.REMOVED) {

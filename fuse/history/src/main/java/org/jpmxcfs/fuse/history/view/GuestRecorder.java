@@ -330,7 +330,7 @@ final class GuestRecorder {
      * keeps its uid while an editor has emptied the file.
      */
     private Life named(Life life, FileStep file, ConfigObject guest) throws IOException {
-        String name = guest.setting("name").or(() -> guest.setting("hostname")).orElse(life.name());
+        String name = guest.guestName().orElse(life.name());
         GuestDefinition config = definition(file.after());
         String uid = config.text().isEmpty() ? life.uid() : config.uid().orElse("");
         Life next =

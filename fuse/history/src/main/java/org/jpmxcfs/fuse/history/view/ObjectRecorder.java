@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
 import org.jpmxcfs.fuse.history.view.GuestRecorder.Life;
+import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
@@ -24,7 +24,6 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * readable version has no known author.
  */
 final class ObjectRecorder {
-    private static final Pattern GUEST_FIREWALL = Pattern.compile("firewall/([1-9]\\d{0,9})\\.fw");
 
     private final DerivedDatabase database;
     private final FactRecorder facts;
@@ -53,7 +52,7 @@ final class ObjectRecorder {
             lives.putAll(guests.record(guest.getKey(), guest.getValue(), cause));
         }
         for (FileStep file : files) {
-            Matcher firewall = GUEST_FIREWALL.matcher(file.path());
+            Matcher firewall = FirewallFile.OF_GUEST.matcher(file.path());
             if (firewall.matches()) {
                 guests.withId(Long.parseLong(firewall.group(1)), cause)
                         .ifPresent(life -> lives.put(file.path(), life));

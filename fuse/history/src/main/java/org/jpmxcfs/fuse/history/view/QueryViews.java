@@ -13,12 +13,12 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 
@@ -28,10 +28,10 @@ import org.jpmxcfs.materializer.sqlite.GuardedQuery;
  */
 public final class QueryViews {
     private static final Pattern SIZE = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18})?)([KMGT]?)");
-    private static final Pattern MAC = Pattern.compile("(?i)(?:[0-9a-f]{2}:){5}[0-9a-f]{2}");
 
     private static final String DISKS =
-            Stream.of(Device.values())
+            Schema.rows().stream()
+                    .map(Device::new)
                     .filter(Device::isDisk)
                     .map(disk -> "'" + disk.prefix() + "'")
                     .collect(Collectors.joining(", "));
@@ -146,7 +146,12 @@ public final class QueryViews {
         query.define(
                 "mac",
                 1,
-                texts -> MAC.matcher(texts.get(0)).results().findFirst().map(mac -> mac.group()));
+                texts ->
+                        Device.MAC
+                                .matcher(texts.get(0))
+                                .results()
+                                .findFirst()
+                                .map(mac -> mac.group()));
         String at = Long.toString(index.orElse(ViewSchema.OPEN - 1));
         for (String one :
                 SETTING.matcher(VIEWS)

@@ -207,15 +207,11 @@ public final class RecentSaves {
             ChangeHead head, Optional<ConfigObject> before, Optional<ConfigObject> after) {
         return new ChangedFile.Owner(
                 0,
-                after.flatMap(RecentSaves::name)
-                        .or(() -> before.flatMap(RecentSaves::name))
+                after.flatMap(ConfigObject::guestName)
+                        .or(() -> before.flatMap(ConfigObject::guestName))
                         .orElse(""),
                 after.filter(guest -> head.hasTask(TaskKind.ROLLBACK))
                         .flatMap(guest -> guest.setting("parent")));
-    }
-
-    private static Optional<String> name(ConfigObject guest) {
-        return guest.setting("name").or(() -> guest.setting("hostname"));
     }
 
     /** The change of a guest's node, if there is one. */

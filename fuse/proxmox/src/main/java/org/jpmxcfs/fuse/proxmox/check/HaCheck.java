@@ -32,14 +32,14 @@ final class HaCheck {
 
     private void check(String setting, String value) {
         Device device = Device.of(setting).orElseThrow();
-        switch (device) {
-            case HOSTPCI -> checkMapping(setting, value, GuestContext.PCI_MAPPINGS);
-            case USB -> {
+        switch (device.prefix()) {
+            case "hostpci" -> checkMapping(setting, value, GuestContext.PCI_MAPPINGS);
+            case "usb" -> {
                 if (device.source(value).filter("spice"::equalsIgnoreCase).isEmpty()) {
                     checkMapping(setting, value, GuestContext.USB_MAPPINGS);
                 }
             }
-            case SERIAL, PARALLEL -> {
+            case "serial", "parallel" -> {
                 if (value.startsWith("/")) {
                     add(FindingCode.HA_LOCAL_DEVICE, setting, "is a port of its node");
                 }

@@ -32,6 +32,11 @@ public record ConfigObject(ObjectKey key, Map<String, String> settings) {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
     }
 
+    /** The name of a VM, or the host name of a container. */
+    public Optional<String> guestName() {
+        return setting("name").or(() -> setting("hostname"));
+    }
+
     public Optional<String> setting(String name) {
         return Optional.ofNullable(settings.get(name));
     }

@@ -40,14 +40,6 @@ public final class Dependencies {
 
     private static final Pattern POOL_NETWORK = Pattern.compile("vnet/[^/]+/([^/]+)");
 
-    private static final Set<ObjectKey> BUILT_IN =
-            Set.of(
-                    new ObjectKey(ObjectKind.USER, UserFile.ROOT),
-                    new ObjectKey(ObjectKind.REALM, "pam"),
-                    new ObjectKey(ObjectKind.REALM, "pve"),
-                    new ObjectKey(ObjectKind.STORAGE, "local"),
-                    new ObjectKey(ObjectKind.IPAM, "pve"));
-
     private Dependencies() {}
 
     /** What the object names after the edit, and did not name in that setting before. */
@@ -65,11 +57,6 @@ public final class Dependencies {
             added.addAll(named);
         }
         return added;
-    }
-
-    /** Whether an object exists before Proxmox first writes it to its file. */
-    public static boolean isBuiltIn(ObjectKey key) {
-        return BUILT_IN.contains(key);
     }
 
     /** The file that defines an object of access control, or one that is a section. */

@@ -47,7 +47,7 @@ public final class GuestValues {
                 .filter(option -> !(device.get().isDisk() && option.name().equals("size")))
                 .map(
                         it ->
-                                (device.get().isDefaultKey(it.name()) ? "" : it.name())
+                                (device.get().row().isDefaultKey(it.name()) ? "" : it.name())
                                         + "="
                                         + it.value())
                 .collect(Collectors.toSet());

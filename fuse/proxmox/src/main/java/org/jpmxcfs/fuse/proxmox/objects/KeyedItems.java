@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Field;
@@ -32,8 +31,6 @@ public record KeyedItems(ObjectKind kind, String setting) {
 
     /** Options that count as one with another: a gateway only fits its address. */
     private static final Map<String, String> COUPLED = Map.of("gw", "ip", "gw6", "ip6");
-
-    private static final Pattern MAC = Pattern.compile("(\\p{XDigit}{2}:){5}\\p{XDigit}{2}");
 
     /** The items in their order; empty if the setting has none, or the value repeats a key. */
     public Optional<Map<String, String>> of(Optional<String> value) {
@@ -129,6 +126,6 @@ public record KeyedItems(ObjectKind kind, String setting) {
         }
         // The card of a VM is written MODEL=MAC, and a mapping takes the place of an address.
         return name.equals("mapping")
-                || (kind == ObjectKind.VM && MAC.matcher(option.value()).matches());
+                || (kind == ObjectKind.VM && Device.MAC.matcher(option.value()).matches());
     }
 }

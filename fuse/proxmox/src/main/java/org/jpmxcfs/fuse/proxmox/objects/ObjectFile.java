@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -24,7 +25,6 @@ import org.jpmxcfs.materializer.views.GuestType;
  * cannot hold what was asked for, such as a line feed in the name of a guest.
  */
 public final class ObjectFile {
-    private static final Pattern GUEST_FIREWALL = Pattern.compile("firewall/([1-9]\\d{0,9})\\.fw");
     private static final Pattern OF_NODE = Pattern.compile("nodes/([^/]+)/(config|host\\.fw)");
 
     private final FileForm form;
@@ -103,7 +103,7 @@ public final class ObjectFile {
         if (guest != null) {
             return Optional.of(new OptionsForm(keyOf(guest)));
         }
-        Matcher firewall = GUEST_FIREWALL.matcher(path);
+        Matcher firewall = FirewallFile.OF_GUEST.matcher(path);
         if (firewall.matches()) {
             ObjectKey key = new ObjectKey(ObjectKind.GUEST_FIREWALL, firewall.group(1));
             return Optional.of(new FirewallForm(key));
@@ -120,7 +120,7 @@ public final class ObjectFile {
             case "user.cfg" -> Optional.of(new AccessForm());
             case "datacenter.cfg" ->
                     Optional.of(new OptionsForm(new ObjectKey(ObjectKind.DATACENTER, "")));
-            case "firewall/cluster.fw" ->
+            case FirewallFile.OF_CLUSTER ->
                     Optional.of(new FirewallForm(new ObjectKey(ObjectKind.CLUSTER_FIREWALL, "")));
             default -> ObjectKind.ofSectionFile(path).map(kind -> new SectionForm(path, kind));
         };

@@ -71,7 +71,7 @@ final class Spelling {
         if (kind.isSection()) {
             return value.isEmpty() ? "1" : value; // a property without a value is set
         }
-        return bit(value);
+        return kind.isGuest() || kind == ObjectKind.DATACENTER ? bit(value) : value;
     }
 
     /** A save of a guest rewrites less than that of any other file. */

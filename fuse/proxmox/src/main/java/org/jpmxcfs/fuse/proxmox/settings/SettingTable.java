@@ -18,7 +18,8 @@ package org.jpmxcfs.fuse.proxmox.settings;
  *   mask=PART   the part of the value that is secret; see SecretSettings
  *   -> TARGET [in PLACE] [else ACTION]
  *               what the value names, where if it is not a list of names, and what happens
- *               when all of that is gone (by default nothing); see Reference
+ *               when all of that is gone (by default nothing); see Reference. Not for
+ *               the datacenter, nodes and firewalls, whose files are not searched
  * </pre>
  *
  * <p>The table is no resource, because a daemon may first need it after an upgrade has removed the
@@ -35,7 +36,7 @@ final class SettingTable {
             delete                      text             all     state
             description                 text             tab
             digest                      text             shell   state
-            hookscript                  text             all     -> storage in volume
+            hookscript                  text             all     -> storage in volumes
             lock                        text             all     state routine
             lxc.*                       lines            tab
             lxc.environment*            lines            shell   mask=variable
@@ -54,7 +55,7 @@ final class SettingTable {
             startup                     options:order    all
             tags                        tags             all
             template                    boolean          all
-            unused[n]                   options:file     all     disk -> storage in volume
+            unused[n]                   options:file     all     disk -> storage in volumes
 
             [vm]
             acpi                        boolean          all
@@ -69,18 +70,18 @@ final class SettingTable {
             bios                        text             all
             boot                        text             all
             bootdisk                    text             all
-            cicustom                    options          tab     -> storage in volume
+            cicustom                    options          tab     -> storage in volumes
             cipassword                  text             secret
             citype                      text             all
             ciupgrade                   boolean          all
             ciuser                      text             all
             cpu                         options:cputype  all     -> cpu-model in custom-cpu
-            efidisk[n]                  options:file     all     disk -> storage in volume
+            efidisk[n]                  options:file     all     disk -> storage in volumes
             freeze                      boolean          all
             hostpci[n]                  options:host     all     device -> mapping in option:mapping
             hotplug                     text             all
             hugepages                   text             all
-            ide[n]                      options:file     all     disk sorted -> storage in volume
+            ide[n]                      options:file     all     disk sorted -> storage in volumes
             intel-tdx                   text             tab
             ipconfig[n]                 options          all
             ivshmem                     text             tab
@@ -100,8 +101,8 @@ final class SettingTable {
             running-nets-host-mtu       text             shell   state
             runningcpu                  text             shell   state
             runningmachine              text             shell   state
-            sata[n]                     options:file     all     disk sorted -> storage in volume
-            scsi[n]                     options:file     all     disk sorted -> storage in volume
+            sata[n]                     options:file     all     disk sorted -> storage in volumes
+            scsi[n]                     options:file     all     disk sorted -> storage in volumes
             scsihw                      text             all
             serial[n]                   options          all     device
             shares                      text             all
@@ -113,14 +114,14 @@ final class SettingTable {
             startdate                   text             tab
             tablet                      boolean          all
             tdf                         boolean          tab
-            tpmstate[n]                 options:file     all     disk -> storage in volume
+            tpmstate[n]                 options:file     all     disk -> storage in volumes
             usb[n]                      options:host     all     device -> mapping in option:mapping
             vcpus                       text             all
             vga                         options:type     all
-            virtio[n]                   options:file     all     disk sorted -> storage in volume
+            virtio[n]                   options:file     all     disk sorted -> storage in volumes
             virtiofs[n]                 options:dirid    all     device -> mapping in option:dirid
             vmgenid                     text             tab     generated
-            vmstate                     text             all     state -> storage in volume
+            vmstate                     text             all     state -> storage in volumes
             vmstatestorage              text             all     -> storage
             watchdog                    options:model    all
 
@@ -132,8 +133,8 @@ final class SettingTable {
             entrypoint                  text             tab
             features                    options          all
             hostname                    text             all
-            mp[n]                       options:volume   all     disk -> storage in volume
-            rootfs                      options:volume   all     disk -> storage in volume
+            mp[n]                       options:volume   all     disk -> storage in volumes
+            rootfs                      options:volume   all     disk -> storage in volumes
             swap                        text             all
             timezone                    text             all
             tty                         text             all
@@ -254,6 +255,7 @@ final class SettingTable {
             dumpdir                     text             tab
             enable-new                  boolean          tab
             enabled                     boolean          all
+            vmid                        set              all     never-empty -> guest else remove-section
             exclude                     set              all     -> guest else remove-place
             exclude-path                lines            tab
             fleecing                    options:enabled  tab     -> storage in option:storage
@@ -289,11 +291,10 @@ final class SettingTable {
             stopwait                    text             tab
             storage                     text             all     -> storage
             tmpdir                      text             tab
-            vmid                        set              all     never-empty -> guest else remove-section
             zstd                        text             tab
 
             [storage]
-            base                        text             tab     -> storage in volume
+            base                        text             tab     -> storage in volume-id
             blocksize                   text             tab
             bwlimit                     text             all
             comstar_hg                  text             tab
@@ -418,7 +419,6 @@ final class SettingTable {
             isis-net                    text             tab
             loopback                    text             tab
             node                        text             all     -> node else remove-section
-            nodes                       set              all
             peers                       text             all
 
             [ipam]

@@ -38,6 +38,8 @@ class SpellingTest {
                     fw ^ [OPTIONS]~Policy_In:drop ^ [OPTIONS]~policy_in: DROP
                     datacenter.cfg ^ migration: network=10.0.0.0/8,type=secure ^ migration: secure,network=10.0.0.0/8
                     datacenter.cfg ^ next-id: upper=9,lower=1~registered-tags: b;a ^ next-id: lower=1,upper=9~registered-tags: a;b
+                    datacenter.cfg ^ next-id: unique=yes,enforce=on ^ next-id: enforce=1,unique=1
+                    datacenter.cfg ^ token-policy: require-expiry=on,max-lifetime=9 ^ token-policy: max-lifetime=9,require-expiry=1
                     storage.cfg ^ dir: a1~ disable~ content iso,backup ^ dir: a1~ content backup,iso~ disable 1
                     jobs.cfg ^ vzdump: j~ fleecing storage=s,enabled=yes ^ vzdump: j~ fleecing 1,storage=s
                     notifications.cfg ^ matcher: m~ target b~ target a~ disable 1 ^ matcher: m~ disable true~ target a~ target b

@@ -151,7 +151,7 @@ final class GuestDisks {
         Stream<Field> chosen =
                 PropertyString.fields(value).stream()
                         .filter(it -> !MEASURED.contains(it.name()))
-                        .filter(it -> !device.isDefaultKey(it.name()));
+                        .filter(it -> !device.row().isDefaultKey(it.name()));
         Stream<Field> measured =
                 PropertyString.fields(other).stream().filter(it -> MEASURED.contains(it.name()));
         return device.source(other).orElseThrow()

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
@@ -16,6 +15,8 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -31,19 +32,6 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     /** Lists the settings whose removal is pending; a leading '!' forces it. */
     public static final String DELETE = "delete";
 
-    /** What Proxmox notes for itself. Old values of these would be lies about the present. */
-    private static final Set<String> STATE =
-            Set.of(
-                    LOCK,
-                    DELETE,
-                    "digest",
-                    "parent",
-                    "snapstate",
-                    "vmstate",
-                    "runningcpu",
-                    "runningmachine",
-                    "running-nets-host-mtu");
-
     /** Empty if there is no such file, or if it cannot be read as a guest. */
     public static Optional<GuestSettings> read(GuestPath guest, Optional<byte[]> content) {
         return content.flatMap(bytes -> ObjectFile.read(guest.toString(), content))
@@ -51,7 +39,7 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     }
 
     public static boolean isState(String setting) {
-        return STATE.contains(setting);
+        return Schema.ofGuest(setting).is(Trait.STATE);
     }
 
     /** All chosen settings, without Proxmox's own state. */
@@ -59,7 +47,7 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
         Map<String, String> all = new LinkedHashMap<>(active());
         all.keySet().removeAll(pendingRemovals().stream().map(GuestSettings::unforced).toList());
         all.putAll(pending());
-        all.keySet().removeAll(STATE);
+        all.keySet().removeIf(GuestSettings::isState);
         return all;
     }
 

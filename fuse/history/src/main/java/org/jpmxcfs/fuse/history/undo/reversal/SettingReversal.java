@@ -3,19 +3,17 @@ package org.jpmxcfs.fuse.history.undo.reversal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.objects.KeyedItems;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** Takes back the change of one setting, and keeps what later changes did to its other items. */
 final class SettingReversal {
-    /** Lists without which an object is invalid, or has a default. */
-    private static final Set<String> NEVER_EMPTY = Set.of("content", "resources", "vmid");
-
     private SettingReversal() {}
 
     /** The value without the change; empty if the setting is not set then. */
@@ -60,7 +58,7 @@ final class SettingReversal {
                 change.name().equals("nodes")
                         && (merge.items().isEmpty() || versions.contains(Map.of()));
         boolean losesLastItem =
-                NEVER_EMPTY.contains(change.name())
+                Schema.of(key.kind(), change.name()).is(Trait.NEVER_EMPTY)
                         && merge.items().isEmpty()
                         && change.before().isPresent();
         if (changesMeaning || losesLastItem || !merge.conflicts().isEmpty()) {
@@ -71,7 +69,7 @@ final class SettingReversal {
 
     /** The options of one volume or host device say nothing about another one in its slot. */
     private static boolean isOfSeveralDevices(KeyedItems form, List<Map<String, String>> versions) {
-        return form.device().filter(device -> device != Device.NET).isPresent()
+        return form.device().filter(device -> !device.equals(Device.NET)).isPresent()
                 && versions.stream().map(items -> items.get(KeyedItems.DEFAULT)).distinct().count()
                         > 1;
     }
