@@ -26,8 +26,9 @@ public final class BaselineOptions {
             split = ",",
             description =
                     "Only these files and directories of the tree, with commas in between (default:"
-                            + " all). Guests' configurations are left out unless they are named"
-                            + " here; keys, locks and states always are.")
+                            + " all). Guests' configurations and unknown files that Proxmox writes"
+                            + " are left out unless they are named here; keys, locks and the states"
+                            + " of services always are.")
     private List<String> only = List.of();
 
     @Mixin private TreeMountOption mount;

@@ -6,12 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.log.model.Names;
@@ -447,6 +453,28 @@ class UndoTest {
 
         assertContains("client-key changed", shown);
         assertFalse((shown + bench.refusal(token)).contains("made-up"), shown);
+    }
+
+    @Test
+    void shouldSayThatTheOutcomeOfAWriteIsUnknownAfterEio() throws IOException {
+        InvocationHandler failingWrites =
+                (proxy, method, arguments) -> {
+                    if (method.getName().equals("replace")) {
+                        throw new FileSystemException(FILE, null, "Input/output error");
+                    }
+                    return method.invoke(bench.files(), arguments);
+                };
+        SharedFiles files =
+                (SharedFiles)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {SharedFiles.class},
+                                failingWrites);
+        RestorationPlan plan =
+                RestorationPlan.of(new TreeMap<>(Map.of(FILE, new byte[1])), files, false);
+
+        assertContains(
+                "may have made the change", plan.carryOut(plan.actions().get(0)).orElseThrow());
     }
 
     static void assertContains(String part, String text) {
