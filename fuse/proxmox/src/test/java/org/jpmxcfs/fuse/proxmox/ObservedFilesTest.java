@@ -20,14 +20,14 @@ class ObservedFilesTest {
                 my $observed = {
                     'storage.cfg' => 1,
                     '/qemu-server/' => 1,
-                    'multipath.cfg' => 1,
+                    'later.cfg' => 1,
                     'sdn/vrfs.cfg' => 1,
                     '../outside' => 1,
                     'with a blank' => 1,
                 };
                 """;
 
-        assertEquals(List.of("multipath.cfg", "sdn/vrfs.cfg"), unknownIn(module));
+        assertEquals(List.of("later.cfg", "sdn/vrfs.cfg"), unknownIn(module));
     }
 
     @Test
