@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jpmxcfs.bench.schema.ProxmoxSchema.ApiMethod;
 import org.jpmxcfs.bench.schema.ProxmoxSchema.Property;
 import org.jpmxcfs.fuse.proxmox.author.KnownRequests;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
@@ -114,7 +114,7 @@ final class SchemaComparison {
     }
 
     private void compareSetting(ObjectKind kind, Property setting) {
-        Optional<SettingRow> known = Schema.find(kind, setting.name());
+        Optional<SettingRow> known = KnownSettings.find(kind, setting.name());
         String name =
                 known.map(SettingRow::name)
                         .filter(ofRow -> ofRow.endsWith(SettingRow.NUMBER))
@@ -126,7 +126,7 @@ final class SchemaComparison {
                     subject,
                     ("has no row: " + setting.type() + " " + setting.format()).strip());
         }
-        SettingRow row = Schema.of(kind, setting.name());
+        SettingRow row = KnownSettings.of(kind, setting.name());
         for (Property part :
                 Stream.concat(Stream.of(setting), setting.options().stream()).toList()) {
             String place = part.equals(setting) ? subject : subject + "," + part.name();
@@ -147,7 +147,7 @@ final class SchemaComparison {
         }
         for (Property option : setting.options()) {
             if (form == ValueForm.OPTIONS
-                    && isBoolean(option) != Schema.isBooleanOption(option.name())) {
+                    && isBoolean(option) != KnownSettings.isBooleanOption(option.name())) {
                 add(
                         Topic.FORM,
                         subject + "," + option.name(),

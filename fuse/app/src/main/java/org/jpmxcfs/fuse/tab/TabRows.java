@@ -16,7 +16,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
@@ -87,7 +87,7 @@ record TabRows(AllowList allowed, TabQuery query) {
                         .findFirst()
                         .orElse(CHANGED);
         if (object.key().kind().isGuest() && !word.equals(CHANGED)) {
-            settings.removeIf(setting -> Schema.ofGuest(setting.name()).is(Trait.GENERATED));
+            settings.removeIf(setting -> KnownSettings.ofGuest(setting.name()).is(Trait.GENERATED));
         }
         boolean isFirstSeen = word.equals(CREATED) && head.takeover().isPresent();
         boolean isUndoable =

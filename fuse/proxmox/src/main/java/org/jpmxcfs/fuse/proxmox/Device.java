@@ -2,11 +2,11 @@ package org.jpmxcfs.fuse.proxmox;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
-/** A kind of disk or other device of a guest, as its row in the {@link Schema} describes it. */
+/** A kind of disk or other device of a guest, as its row in {@link KnownSettings} describes it. */
 public record Device(SettingRow row) {
     public static final Device NET = of("net0").orElseThrow();
 
@@ -19,7 +19,7 @@ public record Device(SettingRow row) {
 
     /** The kind of device that a setting such as {@code scsi0} is; empty for other settings. */
     public static Optional<Device> of(String setting) {
-        SettingRow row = Schema.ofGuest(setting);
+        SettingRow row = KnownSettings.ofGuest(setting);
         return row.is(Trait.DISK) || row.is(Trait.DEVICE)
                 ? Optional.of(new Device(row))
                 : Optional.empty();
@@ -41,7 +41,7 @@ public record Device(SettingRow row) {
 
     /** Whether a setting is a device of this kind. */
     public boolean matches(String setting) {
-        return Schema.ofGuest(setting).name().equals(row.name());
+        return KnownSettings.ofGuest(setting).name().equals(row.name());
     }
 
     /** What stands behind a device with this value: a volume, a path or an address of the host. */

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
@@ -41,7 +41,7 @@ public record Disk(String setting, String value, String volume) {
 
     /** The ids of all volumes in a setting of a guest, also those of CDs and snippets. */
     public static Stream<Field> volumesIn(Field setting) {
-        SettingRow row = Schema.ofGuest(setting.name());
+        SettingRow row = KnownSettings.ofGuest(setting.name());
         if (row.referent().filter(named -> named.place().equals("volumes")).isEmpty()) {
             return Stream.empty();
         }

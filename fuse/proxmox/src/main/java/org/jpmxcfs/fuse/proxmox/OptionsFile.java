@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.log.model.Names;
 
 /**
@@ -80,7 +80,7 @@ public enum OptionsFile {
                         : List.of(ObjectKind.DATACENTER, ObjectKind.NODE);
         return setting.equals("description")
                 || setting.startsWith(RAW_PREFIX)
-                || kinds.stream().allMatch(kind -> Schema.find(kind, setting).isEmpty());
+                || kinds.stream().allMatch(kind -> KnownSettings.find(kind, setting).isEmpty());
     }
 
     /** The settings of a file, in its order. */

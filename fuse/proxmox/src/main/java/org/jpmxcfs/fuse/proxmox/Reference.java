@@ -29,14 +29,14 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Referent;
 
 /**
  * A place in a configuration file that names something else. {@link #TABLE} has all of them; those
- * in settings come from the rows of the {@link Schema}.
+ * in settings come from the rows of {@link KnownSettings}.
  *
  * @param file its path in the tree, or {@link #GUESTS}
  * @param places finds the lists of names in a field of a line, as the file's reader has split it
@@ -181,7 +181,7 @@ public record Reference(
     private static List<Reference> inSettings() {
         List<Reference> all = new ArrayList<>();
         Set<Referent> ofGuests = new HashSet<>(); // one for all disks: guests have many settings
-        for (SettingRow row : Schema.rows()) {
+        for (SettingRow row : KnownSettings.rows()) {
             if (row.referent().isEmpty()) {
                 continue;
             }
@@ -195,7 +195,10 @@ public record Reference(
                             of(
                                     row,
                                     GUESTS,
-                                    it -> Schema.ofGuest(it).referent().equals(row.referent())));
+                                    it ->
+                                            KnownSettings.ofGuest(it)
+                                                    .referent()
+                                                    .equals(row.referent())));
                 }
                 if (kind == ObjectKind.JOB) {
                     all.add(of(row, CronJob.PATH, isOf(kind, row)));
@@ -206,7 +209,7 @@ public record Reference(
     }
 
     private static Predicate<String> isOf(ObjectKind kind, SettingRow row) {
-        return setting -> Schema.of(kind, setting).name().equals(row.name());
+        return setting -> KnownSettings.of(kind, setting).name().equals(row.name());
     }
 
     private static Reference of(SettingRow row, String file, Predicate<String> isField) {

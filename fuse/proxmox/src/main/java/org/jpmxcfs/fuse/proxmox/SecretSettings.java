@@ -10,14 +10,14 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.log.model.Names;
 
 /**
  * Finds and masks the secrets in files that are not secret as a whole.
  *
- * <p>The row of a setting in the {@link Schema} decides. Plugins and scripts choose their own
+ * <p>The row of a setting in {@link KnownSettings} decides. Plugins and scripts choose their own
  * names, so any other setting, and an option inside a value, is secret if its name contains a word
  * such as "pass" or "key". The password in a URL is secret, too.
  *
@@ -173,7 +173,7 @@ public final class SecretSettings {
 
     private static void addSetting(String name, String line, int start, List<Place> places) {
         int end = withoutBlanks(line, start, line.length());
-        Optional<SettingRow> row = Schema.ofAnyKind(name);
+        Optional<SettingRow> row = KnownSettings.ofAnyKind(name);
         Optional<Pattern> part = row.flatMap(SettingRow::secretPart).map(PARTS::get);
         if (part.isPresent()) {
             Matcher value = part.get().matcher(line).region(start, end);
@@ -230,7 +230,7 @@ public final class SecretSettings {
         String lower = name.toLowerCase(Locale.ROOT);
         return SECRET_WORD.matcher(lower).find()
                 && SECRET_WORD.matcher(EXCEPTION.matcher(lower).replaceAll(" ")).find()
-                && Schema.ofAnyKind(name).map(SettingRow::hasSecret).orElse(true);
+                && KnownSettings.ofAnyKind(name).map(SettingRow::hasSecret).orElse(true);
     }
 
     /** Whether a value is no secret although its name suggests one. */

@@ -4,8 +4,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
 
 /**
  * Follows the well-formed lines of a {@link SectionFile}, and reports those that Proxmox drops
@@ -52,7 +52,7 @@ final class SectionRules {
                     Diagnostic.ignored(line, "it is in no section; an empty line ends one"));
         } else if (isOfStorages
                 && !keys.add(key)
-                && Schema.find(ObjectKind.STORAGE, key).isPresent()) {
+                && KnownSettings.find(ObjectKind.STORAGE, key).isPresent()) {
             // Other files have lists, and an unknown property may be one.
             diagnostics.accept(Diagnostic.ignored(line, "the section has set " + key + " before"));
         }

@@ -13,7 +13,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
 /**
@@ -194,7 +194,8 @@ final class GuestEvents {
                         .collect(
                                 Collectors.partitioningBy(
                                         setting ->
-                                                Schema.ofGuest(setting.name()).is(Trait.ROUTINE)));
+                                                KnownSettings.ofGuest(setting.name())
+                                                        .is(Trait.ROUTINE)));
         if (!byBookkeeping.get(false).isEmpty()) {
             events.add(
                     new Event.Edited(

@@ -18,7 +18,7 @@ import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 
@@ -30,7 +30,7 @@ public final class QueryViews {
     private static final Pattern SIZE = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18})?)([KMGT]?)");
 
     private static final String DISKS =
-            Schema.rows().stream()
+            KnownSettings.rows().stream()
                     .map(Device::new)
                     .filter(Device::isDisk)
                     .map(disk -> "'" + disk.prefix() + "'")

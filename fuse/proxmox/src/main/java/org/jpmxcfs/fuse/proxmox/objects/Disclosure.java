@@ -3,8 +3,8 @@ package org.jpmxcfs.fuse.proxmox.objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Audience;
 
 /** How much of the values of settings is shown. A hidden value is {@link SecretSettings#MASK}. */
@@ -31,7 +31,7 @@ public enum Disclosure {
 
     /** Whether the value of a setting is shown, apart from the secrets in it. */
     public boolean shows(ObjectKind kind, String setting) {
-        return Schema.of(kind, setting).isShownTo(audience);
+        return KnownSettings.of(kind, setting).isShownTo(audience);
     }
 
     /**
@@ -44,7 +44,8 @@ public enum Disclosure {
         Matcher parameter = PARAMETER.matcher(masked);
         while (this == HARMLESS && parameter.find()) {
             String name = parameter.group(1);
-            if (!Schema.ofGuest(name).isShownTo(audience) && !OF_REQUEST.matcher(name).matches()) {
+            if (!KnownSettings.ofGuest(name).isShownTo(audience)
+                    && !OF_REQUEST.matcher(name).matches()) {
                 return masked.substring(0, parameter.end()) + SecretSettings.MASK;
             }
             parameter.region(parameter.end() - 1, masked.length()); // a value may be empty

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** Compares values of a guest's settings, which Proxmox normalizes when it sets them. */
@@ -32,7 +32,7 @@ public final class GuestValues {
      */
     private static Set<String> meaning(String name, String text) {
         String value = text.strip();
-        if (Schema.ofGuest(name).form() == ValueForm.TAGS) {
+        if (KnownSettings.ofGuest(name).form() == ValueForm.TAGS) {
             return Set.copyOf(ValueForm.TAGS.items(value.toLowerCase(Locale.ROOT)));
         }
         Optional<Device> device = Device.of(name);

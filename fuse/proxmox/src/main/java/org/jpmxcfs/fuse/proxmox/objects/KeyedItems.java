@@ -14,8 +14,8 @@ import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
@@ -96,7 +96,8 @@ public record KeyedItems(ObjectKind kind, String setting) {
     }
 
     private boolean hasOptions() {
-        return form() == ValueForm.OPTIONS && !Schema.of(kind, setting).is(Trait.INDIVISIBLE);
+        return form() == ValueForm.OPTIONS
+                && !KnownSettings.of(kind, setting).is(Trait.INDIVISIBLE);
     }
 
     private Optional<Map<String, String>> options(String value) {
@@ -120,7 +121,7 @@ public record KeyedItems(ObjectKind kind, String setting) {
 
     private boolean isDefault(Field option) {
         String name = option.name();
-        boolean hasDefaultKey = Schema.of(kind, setting).isDefaultKey(name);
+        boolean hasDefaultKey = KnownSettings.of(kind, setting).isDefaultKey(name);
         if (hasDefaultKey || device().isEmpty()) {
             return hasDefaultKey;
         }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
@@ -41,7 +41,7 @@ final class Spelling {
 
     /** The canonical spelling of any of the lines of a value. */
     static String ofLines(ObjectKey key, String setting, String value) {
-        SettingRow row = Schema.of(key.kind(), setting);
+        SettingRow row = KnownSettings.of(key.kind(), setting);
         ValueForm form = row.form();
         return form.hasItems()
                 ? form.join(
@@ -88,7 +88,7 @@ final class Spelling {
 
     private static String withBit(String option) {
         String[] parts = option.split("=", 2);
-        return parts.length == 2 && Schema.isBooleanOption(parts[0])
+        return parts.length == 2 && KnownSettings.isBooleanOption(parts[0])
                 ? parts[0] + "=" + bit(parts[1])
                 : option;
     }
@@ -115,7 +115,7 @@ final class Spelling {
         if (option.name().equals("size")) {
             return size(option.value());
         }
-        return Schema.isBooleanOption(option.name()) ? bit(option.value()) : option.value();
+        return KnownSettings.isBooleanOption(option.name()) ? bit(option.value()) : option.value();
     }
 
     private static String bit(String word) {

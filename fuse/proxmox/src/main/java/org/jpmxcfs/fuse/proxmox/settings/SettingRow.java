@@ -32,7 +32,7 @@ public record SettingRow(
     /** Stands for each setting that has no row. */
     static final SettingRow UNKNOWN = parse(Set.of(), List.of(ANY, "text", "shell"));
 
-    /** Who may see a value. Each includes those before it. */
+    /** Who may see a value. Each includes the audiences before it. */
     public enum Audience {
         /** Nobody. */
         SECRET,

@@ -1,7 +1,8 @@
 package org.jpmxcfs.fuse.proxmox.settings;
 
 /**
- * The only table of Proxmox's settings, with one row for a setting. {@link Schema} looks them up.
+ * The only table of Proxmox's settings, with one row for a setting. {@link KnownSettings} looks
+ * them up.
  *
  * <p>A setting without a row is safe: it is compared as text and kept, the shell shows its value
  * unless it looks like a secret, and the tab, syslog and mail show only its name.

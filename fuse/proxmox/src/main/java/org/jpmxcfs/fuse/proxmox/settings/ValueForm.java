@@ -31,7 +31,7 @@ public enum ValueForm {
     }
 
     public static ValueForm of(ObjectKind kind, String setting) {
-        return Schema.of(kind, setting).form();
+        return KnownSettings.of(kind, setting).form();
     }
 
     /** Whether a value may have several items. */

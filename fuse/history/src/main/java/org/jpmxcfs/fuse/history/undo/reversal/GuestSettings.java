@@ -15,7 +15,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -39,7 +39,7 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     }
 
     public static boolean isState(String setting) {
-        return Schema.ofGuest(setting).is(Trait.STATE);
+        return KnownSettings.ofGuest(setting).is(Trait.STATE);
     }
 
     /** All chosen settings, without Proxmox's own state. */

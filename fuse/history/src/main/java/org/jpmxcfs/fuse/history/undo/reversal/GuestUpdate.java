@@ -16,7 +16,7 @@ import org.jpmxcfs.fuse.proxmox.objects.GuestValues;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -186,7 +186,7 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
 
     /** Whether it is an unknown setting that only Proxmox's save can have added. */
     private boolean isNewDefault(String name) {
-        return Schema.find(present.key().kind(), name).isEmpty()
+        return KnownSettings.find(present.key().kind(), name).isEmpty()
                 && present.get(name).isEmpty()
                 && wanted.get(name).isEmpty();
     }

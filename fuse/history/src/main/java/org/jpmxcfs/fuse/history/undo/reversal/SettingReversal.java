@@ -8,7 +8,7 @@ import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.objects.KeyedItems;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.Schema;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
@@ -58,7 +58,7 @@ final class SettingReversal {
                 change.name().equals("nodes")
                         && (merge.items().isEmpty() || versions.contains(Map.of()));
         boolean losesLastItem =
-                Schema.of(key.kind(), change.name()).is(Trait.NEVER_EMPTY)
+                KnownSettings.of(key.kind(), change.name()).is(Trait.NEVER_EMPTY)
                         && merge.items().isEmpty()
                         && change.before().isPresent();
         if (changesMeaning || losesLastItem || !merge.conflicts().isEmpty()) {

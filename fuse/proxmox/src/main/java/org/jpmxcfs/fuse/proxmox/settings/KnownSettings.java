@@ -14,7 +14,7 @@ import java.util.StringTokenizer;
  * Looks up the rows of {@link SettingTable}. Each command reads the table anew, so that is done
  * without regular expressions, lambdas and I/O.
  */
-public final class Schema {
+public final class KnownSettings {
     private static final List<SettingRow> ROWS = parse(SettingTable.ROWS);
     private static final Set<String> BOOLEAN_OPTIONS =
             Set.copyOf(wordsOf(SettingTable.BOOLEAN_OPTIONS));
@@ -39,7 +39,7 @@ public final class Schema {
         }
     }
 
-    private Schema() {}
+    private KnownSettings() {}
 
     /** All rows, in the order of the table. */
     public static List<SettingRow> rows() {

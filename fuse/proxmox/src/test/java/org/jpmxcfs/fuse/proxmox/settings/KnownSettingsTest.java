@@ -16,22 +16,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SchemaTest {
+class KnownSettingsTest {
     /** A second row for a setting would never be found. */
     @Test
     void shouldFindEachRowByItsName() {
-        assertFalse(Schema.rows().isEmpty());
-        for (SettingRow row : Schema.rows()) {
+        assertFalse(KnownSettings.rows().isEmpty());
+        for (SettingRow row : KnownSettings.rows()) {
             assertFalse(row.kinds().isEmpty(), row.name());
             for (ObjectKind kind : row.kinds()) {
-                assertEquals(Optional.of(row), Schema.find(kind, exampleOf(row)));
+                assertEquals(Optional.of(row), KnownSettings.find(kind, exampleOf(row)));
             }
         }
     }
 
     @Test
     void shouldMaskTheValueOfEachRowWithASecret() {
-        List<SettingRow> secret = Schema.rows().stream().filter(SettingRow::hasSecret).toList();
+        List<SettingRow> secret =
+                KnownSettings.rows().stream().filter(SettingRow::hasSecret).toList();
 
         assertFalse(secret.isEmpty());
         for (SettingRow row : secret) {
@@ -42,7 +43,7 @@ class SchemaTest {
 
     @Test
     void shouldHaveReferencesOnlyInFilesThatAreSearched() {
-        for (SettingRow row : Schema.rows()) {
+        for (SettingRow row : KnownSettings.rows()) {
             for (ObjectKind kind : row.kinds()) {
                 boolean isSearched =
                         !kind.isFirewall()
@@ -71,14 +72,14 @@ class SchemaTest {
         "SECTION, type, type"
     })
     void shouldFindTheMostSpecificRowOfTheKind(ObjectKind kind, String setting, String row) {
-        assertEquals(row, Schema.find(kind, setting).map(SettingRow::name).orElse(""));
+        assertEquals(row, KnownSettings.find(kind, setting).map(SettingRow::name).orElse(""));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"VM", "DATACENTER", "POOL", "JOB", "HA_RULE", "STORAGE", "SECTION"})
     void shouldShowTheValueOfASettingWithoutARowOnlyAtTheShell(ObjectKind kind) {
         assertEquals(ValueForm.TEXT, ValueForm.of(kind, "future"));
-        assertEquals(Set.of(), Schema.of(kind, "future").traits());
+        assertEquals(Set.of(), KnownSettings.of(kind, "future").traits());
         assertEquals("b,a", Disclosure.WITHOUT_SECRETS.of(kind, "future", "b,a"));
         assertEquals(SecretSettings.MASK, Disclosure.WITHOUT_SECRETS.of(kind, "future-key", "a"));
         assertEquals(SecretSettings.MASK, Disclosure.TAB.of(kind, "future", "a"));
@@ -123,7 +124,7 @@ class SchemaTest {
                 "cores text all -> node or keep"
             })
     void shouldNameAFaultyLine(String line) {
-        Exception e = assertThrows(IllegalArgumentException.class, () -> Schema.parse(line));
+        Exception e = assertThrows(IllegalArgumentException.class, () -> KnownSettings.parse(line));
 
         assertTrue(e.getMessage().endsWith(line), e.getMessage());
     }
