@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -32,6 +33,21 @@ class MixedClusterIT {
     @BeforeEach
     void requirePeer() {
         PeerDaemon.require();
+    }
+
+    @Test
+    void shouldWriteTheClusterIdAgainAfterAnOlderPeerHasRemovedIt() throws Exception {
+        try (MixedCluster cluster = MixedCluster.of(MixedClusterIT.class, 2, 1)) {
+            GroupNode peer = cluster.nodes().get(1);
+            Path file = peer.path("cluster-id");
+            String id = Files.readString(file);
+            assumeTrue(file.toFile().delete(), "this pmxcfs protects the file");
+
+            peer.awaitClusterId();
+
+            assertEquals(id, Files.readString(file));
+            cluster.requireVerified();
+        }
     }
 
     @ParameterizedTest
