@@ -164,9 +164,12 @@ class NewerProxmoxTest {
         }
     }
 
-    /** Whatever comes back is in a request, or the file is written directly. */
+    /** A file is written directly, unless it needs the API; then requests carry what comes back. */
     private static void assertCarriedByRequests(Action action) {
         Optional<ApiUpdate> update = ApiUpdate.of(action.path(), action.present(), action.wanted());
+        boolean needsApi =
+                GuestPath.parse(action.path()) != null || action.path().equals(Subnet.PATH);
+        assertTrue(update.isEmpty() || needsApi, action.path());
         if (update.isPresent() && marks(action.wanted()) > marks(action.present())) {
             assertTrue(update.get().requests().toString().contains(Novelty.MARK), action.path());
             assertFalse(update.get().missedIn(action.present()).isEmpty(), action.path());

@@ -64,7 +64,11 @@ record Novelty(String name, boolean isOfObjects, String paths, String place, Str
                     alone("type of section", SECTIONS, START, "NAME: NAME\n\tlevel VALUE\n\n"),
                     alone("host option", HOSTS, START, "NAME.x: a=1,b=VALUE\n"),
                     alone("host section", HOSTS, END, "[NAME]\nkeyboard: VALUE\n"),
-                    alone("firewall option", FIREWALLS, END, "\n[OPTIONS]\nNAME-x: a VALUE\n"),
+                    alone(
+                            "firewall option",
+                            FIREWALLS,
+                            END,
+                            "\n[OPTIONS]\nNAME-x: a VALUE\nNAME-x: last\n"),
                     alone("type of rule", FIREWALLS, END, "\n[RULES]\nNAME ACCEPT VALUE\n"),
                     alone("firewall section", FIREWALLS, END, "\n[NAME]\nto VALUE\n"),
                     alone("named section", FIREWALLS, END, "\n[NAME Out] # x\nenable: VALUE\n"));

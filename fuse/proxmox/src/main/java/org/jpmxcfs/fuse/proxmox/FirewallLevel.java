@@ -116,7 +116,7 @@ public enum FirewallLevel {
     }
 
     /** Whether an option may be one of a newer Proxmox. */
-    static boolean isNew(String option) {
+    public static boolean isNew(String option) {
         return Stream.of(values()).allMatch(level -> Typos.isNew(option, level.options.keySet()));
     }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
+import org.jpmxcfs.fuse.proxmox.FirewallLevel;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
@@ -90,6 +91,7 @@ final class FirewallForm extends BlockForm {
 
     @Override
     boolean isContinued(ObjectKey key, String setting) {
-        return ValueForm.of(key.kind(), setting).hasLines();
+        return ValueForm.of(key.kind(), setting).hasLines()
+                || (key.section().equals(FirewallLine.OPTIONS) && FirewallLevel.isNew(setting));
     }
 }

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 
@@ -62,7 +63,20 @@ final class ClusterUpdate implements ApiUpdate {
     }
 
     private static boolean isPlain(ObjectFile file) {
-        return file.otherLines().isEmpty();
+        return file.otherLines().isEmpty()
+                && file.objects().values().stream().allMatch(ClusterUpdate::isKnown);
+    }
+
+    /**
+     * The API may refuse what is unknown here, and the save of an older node drops it. Only a
+     * subnet takes that risk, because nothing else registers it with the IPAM.
+     */
+    private static boolean isKnown(ConfigObject object) {
+        ObjectKind kind = object.key().kind();
+        return kind == ObjectKind.SUBNET
+                || (!kind.isUnknown()
+                        && object.settings().keySet().stream()
+                                .allMatch(name -> KnownSettings.find(kind, name).isPresent()));
     }
 
     /** Returns whether the requests do all changes. */

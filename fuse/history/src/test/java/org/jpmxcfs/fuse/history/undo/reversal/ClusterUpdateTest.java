@@ -34,6 +34,7 @@ class ClusterUpdateTest {
                     ha/rules.cfg; node-affinity: r|; node-affinity: r|>comment 5%25 %C3%BC|; set /cluster/ha/rules/r --comment=5%25 %C3%BC --type=node-affinity
                     ha/rules.cfg; node-affinity: s|>resources vm:100|; node-affinity: r|>resources vm:100|; delete /cluster/ha/rules/s + create /cluster/ha/rules --resources=vm:100 --rule=r --type=node-affinity
                     sdn/subnets.cfg; |; subnet: z-fd00::-64|>vnet v|>snat 1|; create /cluster/sdn/vnets/v/subnets --snat=1 --subnet=fd00::/64 --type=subnet
+                    sdn/subnets.cfg; |; subnet: z-fd00::-64|>vnet v|>later 1|; create /cluster/sdn/vnets/v/subnets --later=1 --subnet=fd00::/64 --type=subnet
                     sdn/subnets.cfg; subnet: z-10.0.0.0-8|>vnet v|; |; delete /cluster/sdn/vnets/v/subnets/z-10.0.0.0-8
                     """)
     void shouldSendTheRequestsOfTheTable(String path, String present, String wanted, String sent) {
@@ -62,7 +63,10 @@ class ClusterUpdateTest {
                     an extra field of a permission; user.cfg; |; acl:1:/:root@pam:NoAccess:later:|
                     a removed pool; user.cfg; pool:p::::|; |
                     another type of job; jobs.cfg; realm-sync: j|; |
-                    an unknown list; jobs.cfg; |; vzdump: j|>later a|>later b|
+                    an unknown setting; jobs.cfg; |; vzdump: j|>later a|
+                    one of another object; storage.cfg; dir: aa|>later 1||dir: bb|; dir: aa|>later 1||dir: bb|>disable|
+                    an unknown type of line; user.cfg; quota:a:5:|; quota:a:5:|pool:p::::|
+                    an unknown list; sdn/subnets.cfg; |; subnet: z-10.0.0.0-8|>vnet v|>later a|>later b|
                     a secret; jobs.cfg; vzdump: j|; vzdump: j|>password x|
                     an id that is no part of a route; jobs.cfg; vzdump: ../a|; |
                     a removed resource; ha/resources.cfg; vm: 100|; |
