@@ -69,8 +69,18 @@ public sealed interface Mutation
      * @param data not copied: the tree keeps this array as the content, so it must not be reused
      */
     record Write(Location at, long offset, byte[] data) implements Mutation {
+        /**
+         * The offset that requests an append. The engine replaces it by the size of the file when
+         * it orders the write. If it stays, every version refuses it with {@code FILE_TOO_LARGE}.
+         */
+        public static final long AT_END = Limits.FILE_BYTES_MAX + 1L;
+
         public Write {
             Limits.requireRange("offset", offset, Long.MAX_VALUE);
+        }
+
+        public boolean isAppend() {
+            return offset == AT_END;
         }
 
         @Override

@@ -554,7 +554,11 @@ final class ReplicaLoop {
                 RaftSettings.defaults(),
                 recovery,
                 storage,
-                state,
+                new PipelinedArbiter(
+                        state,
+                        () -> appliedIndex,
+                        () -> replica.log().lastIndex(),
+                        index -> replica.log().termAt(index)),
                 environment.random(),
                 nanos());
     }

@@ -35,9 +35,10 @@ public class TreeState implements ReplicatedState {
     /**
      * {@inheritDoc}
      *
-     * <p>Locations become paths from the root. A modification time of 0 asks to unlock: if the lock
-     * has not changed for more than 120 s by this node's clock, the request becomes an unlock of
-     * exactly that state; otherwise it stays as it is. SPEC, section "Locks".
+     * <p>Locations become paths from the root, and an append gets its offset. A modification time
+     * of 0 asks to unlock: if the lock has not changed for more than 120 s by this node's clock,
+     * the request becomes an unlock of exactly that state; otherwise it stays as it is. SPEC,
+     * section "Locks".
      *
      * <p>An election does not restart that time. A renewal that a new leader has not applied yet is
      * ordered before the unlock and changes the state, so the unlock is refused.
@@ -52,6 +53,10 @@ public class TreeState implements ReplicatedState {
                     .flatMap(tree.locks()::expired)
                     .<Mutation>map(checksum -> new Mutation.Unlock(set.at(), checksum))
                     .orElse(request);
+        }
+        if (request instanceof Mutation.Write write && write.isAppend()) {
+            Attributes file = tree.find(write.at());
+            return file == null ? write : new Mutation.Write(write.at(), file.size(), write.data());
         }
         return request;
     }

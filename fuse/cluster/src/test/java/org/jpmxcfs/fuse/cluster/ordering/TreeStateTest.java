@@ -282,6 +282,21 @@ class TreeStateTest {
         assertInstanceOf(Mutation.Unlock.class, state.decide(UNLOCK_REQUEST));
     }
 
+    @Test
+    void shouldGiveAnAppendTheSizeOfItsFileAsOffset() {
+        // given
+        Location file = Location.of("file");
+        byte[] data = {1, 2};
+        apply(1, new Mutation.Create(file));
+        apply(1, new Mutation.Truncate(file, 5));
+
+        // when
+        Mutation decided = state.decide(new Mutation.Write(file, Mutation.Write.AT_END, data));
+
+        // then
+        assertEquals(new Mutation.Write(file, 5, data), decided);
+    }
+
     private Outcome apply(int origin, Mutation mutation) {
         long index = materializer.tree().appliedIndex() + 1;
         Entry entry = new Entry(index, 1, origin, index, 1_000_000, mutation);

@@ -13,7 +13,6 @@ import org.jpmxcfs.materializer.tree.NodeType;
 
 /** Answers the kernel's requests to create, open, read and write files. */
 final class FileRequests {
-    private static final int O_APPEND = 02000;
     private static final int O_EXCL = 0200;
     private static final int O_TRUNC = 01000;
     private static final int PAGE_MASK = NativeBuffer.PAGE_BYTES - 1;
@@ -206,15 +205,11 @@ final class FileRequests {
         }
         node.ownChangeBegins();
         try {
-            long from = offset;
-            // The tree decides where the file ends, because the kernel may not know yet.
-            if ((flags & O_APPEND) != 0 && operations.status(node.at(), context.status) == 0) {
-                from = context.status.size;
-            }
-            int count = operations.write(context.caller(), node.at(), from, data, flags);
+            int count = operations.write(context.caller(), node.at(), offset, data, flags);
             RemovedNode removed = count == -Errnos.ENOENT ? node.awaitRemoved() : null;
             if (removed != null) {
-                count = removed.write(offset, data);
+                boolean isAppend = (flags & TreeOperations.O_APPEND) != 0;
+                count = isAppend ? removed.append(data) : removed.write(offset, data);
                 cache.note(node.inode);
             }
             return count;

@@ -69,9 +69,13 @@ final class RemovedNode {
         return content == null ? null : content.clone();
     }
 
+    synchronized int size() {
+        return content == null ? 0 : content.length;
+    }
+
     synchronized void status(FileStatus into) {
         int mode = isDirectory ? DIRECTORY_MODE : FILE_MODE;
-        into.set(inode, mode, 0, content == null ? 0 : content.length, 0, mtime);
+        into.set(inode, mode, 0, size(), 0, mtime);
     }
 
     synchronized int read(long offset, int length, ByteSink sink) {
@@ -83,6 +87,10 @@ final class RemovedNode {
             sink.put(content, (int) offset, count);
         }
         return count;
+    }
+
+    synchronized int append(byte[] data) {
+        return write(size(), data);
     }
 
     synchronized int write(long offset, byte[] data) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.ComputedInodes;
@@ -16,6 +17,7 @@ import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.ByteSink;
@@ -39,6 +41,9 @@ public class TreeOperations {
     /** The open(2) flags for writing: O_WRONLY and O_RDWR. */
     public static final int O_WRITING = 03;
 
+    /** The open(2) flag by which each write goes to the end of the file. */
+    public static final int O_APPEND = 02000;
+
     // For writes that return only when the data is on stable storage; O_SYNC includes it.
     private static final int O_DSYNC = 010000;
 
@@ -46,6 +51,7 @@ public class TreeOperations {
 
     private static final Location LOCKS = Location.of(TreePaths.LOCKS);
     private static final int LAG_SECONDS_MAX = 5; // a request may have waited in a queue
+    private static final long APPEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
     private static final int ROOT_UID = 0;
     private static final int UNCHANGED = -1;
 
@@ -213,7 +219,7 @@ public class TreeOperations {
      * Writes into a file.
      *
      * @param flags of the descriptor; with O_SYNC or O_DSYNC, the bytes are on stable storage on
-     *     return
+     *     return. With O_APPEND the offset is ignored: the kernel may not know the end yet
      */
     public int write(Caller caller, Location at, long offset, byte[] data, int flags) {
         VirtualFile file = virtualFile(at);
@@ -222,16 +228,43 @@ public class TreeOperations {
             beforeWait.run(); // a command to the daemon may wait for the disk or for other nodes
             return writeVirtual(file, data, by);
         }
-        // All bytes are written or none, as in pmxcfs. The offset can be close to Long.MAX_VALUE.
-        if (data.length > 0 && offset > Limits.FILE_BYTES_MAX - data.length) {
-            return -Errnos.EFBIG;
-        }
-        int written = submit(caller, at, new Mutation.Write(at, offset, data));
+        int written =
+                (flags & O_APPEND) == 0
+                        ? writeAt(caller, at, offset, data)
+                        : append(caller, at, data);
         if (written < 0 || (flags & O_DSYNC) == 0) {
             return written;
         }
         int synced = sync();
         return synced < 0 ? synced : written;
+    }
+
+    private int writeAt(Caller caller, Location at, long offset, byte[] data) {
+        // All bytes are written or none, as in pmxcfs. The offset can be close to Long.MAX_VALUE.
+        if (offset > Limits.FILE_BYTES_MAX - data.length) {
+            return data.length == 0 ? 0 : -Errnos.EFBIG;
+        }
+        return submit(caller, at, new Mutation.Write(at, offset, data));
+    }
+
+    /** A leader refuses an append while an earlier change of the file is not applied yet. */
+    private int append(Caller caller, Location at, byte[] data) {
+        Mutation append = new Mutation.Write(at, Mutation.Write.AT_END, data);
+        Outcome outcome = order(caller, at, append);
+        long endNanos = System.nanoTime() + APPEND_NANOS_MAX;
+        while (outcome.refusal() == Refusal.FORBIDDEN) {
+            if (System.nanoTime() - endNanos >= 0) {
+                return -Errnos.EBUSY;
+            }
+            outcome = order(caller, at, append);
+        }
+        if (outcome.refusal() != Refusal.FILE_TOO_LARGE) {
+            return Errnos.result(outcome);
+        }
+        // Also the answer of an older leader. This tree now has all changes before the refusal.
+        Tree tree = trees.get();
+        Attributes file = tree.find(at);
+        return file == null ? errnoOfAbsent(tree, at) : writeAt(caller, at, file.size(), data);
     }
 
     /** Truncates a file, or pads it with zeros. */
@@ -402,14 +435,19 @@ public class TreeOperations {
     }
 
     private int submit(Caller caller, Location at, Mutation mutation) {
+        return Errnos.result(order(caller, at, mutation));
+    }
+
+    private Outcome order(Caller caller, Location at, Mutation mutation) {
         if (caller.hasChanged()) {
-            int synced = sync();
-            return synced == 0 && mutation instanceof Mutation.Write write
-                    ? write.data().length
+            beforeWait.run();
+            Outcome synced = sequencer.sync();
+            return synced.isDone() && mutation instanceof Mutation.Write write
+                    ? Outcome.written(write.data().length)
                     : synced;
         }
         if (!sequencer.isQuorate() || (isClusterId(at) && !removesDirectory(mutation))) {
-            return -Errnos.EACCES;
+            return Outcome.refused(Refusal.NO_QUORUM); // EACCES, and no append is repeated
         }
         Author author = authorOf(caller, at);
         // A partial change reads the present content first.
@@ -423,7 +461,7 @@ public class TreeOperations {
             authors.workerChanged(author, mutation, ofWorker, afterIndex);
         }
         LOG.debug("{}: {}", mutation, outcome);
-        return Errnos.result(outcome);
+        return outcome;
     }
 
     private boolean isClusterId(Location at) {

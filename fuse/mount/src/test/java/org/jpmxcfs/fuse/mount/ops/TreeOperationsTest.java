@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.ComputedInodes;
 import org.jpmxcfs.fuse.mount.virtual.RrdFile;
@@ -60,6 +63,7 @@ class TreeOperationsTest {
     private final class Order implements Sequencer {
         boolean quorate = true;
         Mutation instead; // what is ordered in the place of the next request, unless null
+        final Queue<UnaryOperator<Mutation>> decisions = new ArrayDeque<>(); // one for each request
         int submitted;
         int synced;
 
@@ -70,6 +74,9 @@ class TreeOperationsTest {
             }
             submitted++;
             Mutation decided = instead == null ? mutation : instead;
+            if (!decisions.isEmpty()) {
+                decided = decisions.remove().apply(mutation);
+            }
             return tree.apply(new Entry(tree.appliedIndex() + 1, 1, 1, 0, 5_000_000, decided));
         }
 
@@ -135,6 +142,42 @@ class TreeOperationsTest {
         assertEquals(0, operations.remove(CALLER, Location.of("cluster-id")));
         assertEquals(0, operations.create(CALLER, elsewhere));
         assertEquals(0, operations.truncate(CALLER, Location.of(tree.find(elsewhere).inode()), 1));
+    }
+
+    private int append(String text) {
+        byte[] data = text.getBytes(StandardCharsets.UTF_8);
+        return operations.write(CALLER, FILE, 1, data, TreeOperations.O_APPEND);
+    }
+
+    private String fileText() {
+        return new String(tree.content(FILE).toBytes(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void shouldRepeatAnAppendThatTheLeaderRefuses() {
+        // given
+        order.decisions.add(append -> new Mutation.SetMtime(Location.of(""), 1));
+        order.decisions.add(
+                append -> new Mutation.Write(FILE, 5, ((Mutation.Write) append).data()));
+
+        // when, then
+        assertEquals(1, append("!"));
+        assertEquals("hello!", fileText());
+    }
+
+    @Test
+    void shouldAppendAfterChangesThatThisNodeLackedIfTheLeaderIsOlder() {
+        // given: a leader that orders the request as it is, after that of another node
+        order.decisions.add(
+                append -> {
+                    Mutation other = new Mutation.Write(FILE, 5, new byte[] {',', ' '});
+                    tree.apply(new Entry(tree.appliedIndex() + 1, 1, 2, 0, 5_000_000, other));
+                    return append;
+                });
+
+        // when, then
+        assertEquals(5, append("world"));
+        assertEquals("hello, world", fileText());
     }
 
     /** A named call. */

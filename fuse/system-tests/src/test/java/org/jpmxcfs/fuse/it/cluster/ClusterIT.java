@@ -16,6 +16,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
@@ -24,6 +25,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.Snapshot;
@@ -87,6 +93,46 @@ class ClusterIT {
         assertEquals(found.get(0), found.get(2));
         // A guest exists once in a cluster.
         requireExisting(() -> Files.createFile(cluster.member(1).path("qemu-server/103.conf")));
+    }
+
+    @Test
+    void shouldKeepEachLineThatAllNodesAppendAtOnce() throws Exception {
+        // given
+        patiently(() -> Files.createFile(cluster.member(1).path("appended")));
+        cluster.awaitEqual();
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        List<Callable<Void>> appenders = new ArrayList<>();
+        for (Member member : cluster.members()) {
+            appenders.add(
+                    () -> {
+                        for (int i = 0; i < 30; i++) {
+                            String line = member.name() + " line " + i;
+                            Files.writeString(
+                                    member.path("appended"),
+                                    line + "\n",
+                                    StandardOpenOption.APPEND);
+                            acknowledged.add(line);
+                        }
+                        return null;
+                    });
+        }
+
+        // when
+        ExecutorService threads = Executors.newCachedThreadPool();
+        for (Future<Void> appender : threads.invokeAll(appenders)) {
+            appender.get();
+        }
+        threads.shutdown();
+
+        // then
+        cluster.awaitEqual();
+        for (Member member : cluster.members()) {
+            List<String> lines = Files.readAllLines(member.path("appended"));
+            assertEquals(acknowledged, Set.copyOf(lines));
+            assertEquals(90, lines.size());
+            assertEquals(
+                    String.join("\n", lines).length() + 1, Files.size(member.path("appended")));
+        }
     }
 
     @Test

@@ -25,10 +25,11 @@ record RequestTranslator(Tree tree) {
         } else if (mutation instanceof Mutation.MakeDirectory make) {
             return requestNew(make.at(), FileChange::makeDirectory);
         } else if (mutation instanceof Mutation.Write write) {
+            long offset = write.isAppend() ? sizeOf(write.at()) : write.offset();
             return requestResize(
                     write.at(),
-                    write.offset() + write.data().length,
-                    path -> FileChange.write(path, write.offset(), write.data(), false));
+                    offset + write.data().length,
+                    path -> FileChange.write(path, offset, write.data(), false));
         } else if (mutation instanceof Mutation.Truncate truncate) {
             return truncate(truncate);
         } else if (mutation instanceof Mutation.Rename rename) {
@@ -43,7 +44,8 @@ record RequestTranslator(Tree tree) {
         return Request.refused(Refusal.INVALID); // Corosync has messages of its own for the others
     }
 
-    // Growth is sent as a write of zeros: pmxcfs 9.1.6 enlarges an empty file without content.
+    // pmxcfs 9.1.6 enlarges an empty file without content, so that growth is sent as zeros.
+    // Elsewhere these could overwrite what another node has appended meanwhile.
     private Request truncate(Mutation.Truncate mutation) {
         int size = sizeOf(mutation.at());
         long growth = mutation.size() - size;
@@ -51,7 +53,7 @@ record RequestTranslator(Tree tree) {
                 mutation.at(),
                 mutation.size(),
                 path ->
-                        growth > 0
+                        growth > 0 && size == 0
                                 ? FileChange.write(path, size, new byte[(int) growth], false)
                                 : FileChange.write(path, mutation.size(), NOTHING, true));
     }

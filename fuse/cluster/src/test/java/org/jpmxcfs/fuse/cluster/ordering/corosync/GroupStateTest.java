@@ -58,17 +58,34 @@ class GroupStateTest {
     }
 
     @Test
-    void shouldSayGrowthAsZerosAndOnlyCutsAsCuts() {
+    void shouldSayOnlyTheGrowthOfAnEmptyFileAsZeros() {
         // given
         node.write("f", "abc");
+        node.create("empty");
 
         // when
+        Request fills = state.request(new Mutation.Truncate(Location.of("empty"), 2));
         Request grows = state.request(new Mutation.Truncate(Location.of("f"), 5));
         Request cuts = state.request(new Mutation.Truncate(Location.of("f"), 1));
 
         // then
-        assertEquals(List.of(FileChange.write("f", 3, new byte[2], false)), grows.changes());
+        assertEquals(List.of(FileChange.write("empty", 0, new byte[2], false)), fills.changes());
+        assertEquals(List.of(FileChange.write("f", 5, new byte[0], true)), grows.changes());
         assertEquals(List.of(FileChange.write("f", 1, new byte[0], true)), cuts.changes());
+    }
+
+    @Test
+    void shouldSayAnAppendAsAWriteAtTheEnd() {
+        // given
+        node.write("f", "abc");
+        byte[] data = {1};
+
+        // when
+        Request request =
+                state.request(new Mutation.Write(Location.of("f"), Mutation.Write.AT_END, data));
+
+        // then
+        assertEquals(List.of(FileChange.write("f", 3, data, false)), request.changes());
     }
 
     @Test
