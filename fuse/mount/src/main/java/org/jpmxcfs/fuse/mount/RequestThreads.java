@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.mount.ops.WaitingWrites;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.slf4j.Logger;
@@ -29,8 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class RequestThreads {
     private static final Logger LOG = LoggerFactory.getLogger(RequestThreads.class);
 
-    /** How many requests can wait at once: all changes that Raft lets wait, and others. */
-    private static final int COUNT_MAX = RaftSettings.REQUEST_COUNT_MAX + 256;
+    /** How many requests can wait at once: all changes that are allowed to, and others. */
+    private static final int COUNT_MAX =
+            RaftSettings.REQUEST_COUNT_MAX + WaitingWrites.COUNT_MAX + 256;
 
     /** How many threads without a turn are kept; a burst of requests leaves more behind. */
     private static final int SPARE_MAX = 4;

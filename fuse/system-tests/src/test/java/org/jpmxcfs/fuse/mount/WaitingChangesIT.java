@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFile;
 import org.jpmxcfs.fuse.mount.virtual.VirtualFiles;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
@@ -33,12 +35,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mount whose writes wait, as they do in a cluster that has lost a node. */
 @Timeout(600)
 class WaitingChangesIT {
     private static final String WRITERS =
             "cd '%s' && for i in $(seq %d); do echo text >> $i & done; wait; cat * | sort | uniq -c";
+    private static final String LARGE_WRITERS =
+            "cd '%s' && for i in $(seq %d); do dd if=/dev/zero of=$i bs=64K count=1 conv=notrunc status=none 2>&1 & done; wait";
 
     private final Tree tree =
             new TreeLoader()
@@ -82,6 +87,50 @@ class WaitingChangesIT {
             majority.countDown();
             mount.close();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KERNEL", "LIBFUSE"})
+    void shouldKeepLargeWritesOutOfTheEngineUntilItHasRoom(Binding binding) throws Exception {
+        // given: more than 4 MiB, in writes that neither binding splits
+        int count = 72;
+        CountDownLatch waiting = new CountDownLatch(count + 1);
+        CountDownLatch majority = new CountDownLatch(1);
+        for (int i = 0; i <= count; i++) {
+            apply(new Mutation.Create(Location.of("" + i)));
+        }
+        Path mountPoint = Files.createDirectory(place.resolve("mnt"));
+        Mount mount = mount(binding, mountPoint, new Order(waiting, majority));
+        try {
+            CompletableFuture<String> large =
+                    CompletableFuture.supplyAsync(
+                            () -> bash(LARGE_WRITERS.formatted(mountPoint, count)));
+            Until.holds("all writes wait", () -> waitingWriteCount() == count);
+
+            // when
+            CompletableFuture<String> small =
+                    CompletableFuture.supplyAsync(
+                            () -> bash("echo text >> '%s/0'".formatted(mountPoint)),
+                            task -> new Thread(task).start());
+            Until.holds("the small write waits, too", () -> waitingWriteCount() == count + 1);
+
+            // then
+            Until.holds("64 large ones and it are in the engine", () -> waiting.getCount() <= 8);
+            assertEquals(8, waiting.getCount());
+            majority.countDown();
+            assertEquals("", small.get() + large.get());
+            assertEquals(count * (64L << 10) + "text\n".length(), tree.totalBytes());
+        } finally {
+            majority.countDown();
+            mount.close();
+        }
+    }
+
+    private static long waitingWriteCount() {
+        return Thread.getAllStackTraces().values().stream()
+                .map(Arrays::toString)
+                .filter(stack -> stack.contains("TreeOperations.admit"))
+                .count();
     }
 
     private static String bash(String script) {

@@ -179,6 +179,10 @@ final class FileRequests {
         if (context.request.isRepeated() && ComputedInodes.includes(file.node.inode)) {
             return -Errnos.EIO; // a command to the daemon, which may have been carried out
         }
+        return operations.admit(context.request.size(), () -> write(context, file));
+    }
+
+    private int write(RequestContext context, OpenFile file) {
         int flags = context.request.descriptorFlags();
         byte[] data = context.request.data();
         if (file.isCreated) {

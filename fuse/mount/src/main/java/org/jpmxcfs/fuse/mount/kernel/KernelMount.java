@@ -149,10 +149,15 @@ public final class KernelMount implements Mount {
      *     an answer, so that the mount has to be closed
      */
     public Optional<byte[]> pass() throws IOException, InterruptedException {
-        if (!notifier.stop() || !threads.finish()) {
+        if (!notifier.stop() || !finishRequests()) {
             return Optional.empty();
         }
         return Optional.of(passed(false, cache.passedNodes(), notifier.waitingAnswers()));
+    }
+
+    private boolean finishRequests() throws InterruptedException {
+        operations.refuseWaitingWrites();
+        return threads.finish();
     }
 
     private byte[] passed(boolean isKilled, List<PassedMount.Node> known, List<byte[]> answers)
@@ -322,7 +327,7 @@ public final class KernelMount implements Mount {
     public void close() {
         own.detach(threads.areWithoutMount()); // first, so that no new client can come
         try {
-            boolean isFinished = notifier.stop() & threads.finish();
+            boolean isFinished = notifier.stop() & finishRequests();
             notifier.waitingAnswers().forEach(device::send);
             if (isFinished) {
                 device.close();

@@ -67,7 +67,7 @@ final class FuseCalls {
     final Pointer table;
 
     private final LibFuse2 libfuse;
-    private final TreeOperations operations;
+    final TreeOperations operations;
     private final int ownerGid;
 
     // Libfuse has only the addresses of its functions; these references keep them from being
@@ -195,9 +195,14 @@ final class FuseCalls {
     }
 
     private int write(long path, long buffer, long size, long offset, long file) {
-        byte[] data = new byte[(int) size];
-        MEMORY.getByteArray(buffer, data, 0, data.length);
-        return operations.write(caller(), at(path), offset, data, MEMORY.getInt(file + FILE_FLAGS));
+        int flags = MEMORY.getInt(file + FILE_FLAGS);
+        return operations.admit(
+                size,
+                () -> {
+                    byte[] data = new byte[(int) size];
+                    MEMORY.getByteArray(buffer, data, 0, data.length);
+                    return operations.write(caller(), at(path), offset, data, flags);
+                });
     }
 
     private int release(long file) {

@@ -134,6 +134,7 @@ public final class FuseMount implements Mount {
     public void close() {
         // Detach first: the threads then get "no such device" and end by themselves.
         own.detach(threads.areWithoutMount());
+        calls.operations.refuseWaitingWrites();
         try {
             if (threads.finish()) {
                 libfuse.fuse_destroy(fuse);

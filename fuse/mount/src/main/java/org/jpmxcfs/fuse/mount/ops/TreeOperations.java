@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.ComputedInodes;
@@ -63,6 +64,7 @@ public class TreeOperations {
     private final Map<Long, String> computedNames = new HashMap<>(); // by inode
     private final int ownerGid;
     private final ChmodPolicy chmodPolicy;
+    private final WaitingWrites waitingWrites = new WaitingWrites();
     private volatile Runnable beforeWait = () -> {};
 
     /**
@@ -216,6 +218,19 @@ public class TreeOperations {
     }
 
     /**
+     * Runs {@code write} once the engine has room for so many bytes. A binding copies the data of a
+     * request to the heap only there.
+     */
+    public int admit(long bytes, IntSupplier write) {
+        return waitingWrites.run((int) Math.min(bytes, Limits.FILE_BYTES_MAX), beforeWait, write);
+    }
+
+    /** Refuses the writes that wait to be admitted, which would delay the end of the mount. */
+    public void refuseWaitingWrites() {
+        waitingWrites.refuseAll();
+    }
+
+    /**
      * Writes into a file.
      *
      * @param flags of the descriptor; with O_SYNC or O_DSYNC, the bytes are on stable storage on
@@ -273,9 +288,10 @@ public class TreeOperations {
         if (file != null) {
             return file.isWritable() ? 0 : -Errnos.EIO;
         }
+        // On Corosync, growth may be sent as zeros.
         return linkTarget(at) != null
                 ? -Errnos.EACCES
-                : submit(caller, at, new Mutation.Truncate(at, size));
+                : admit(size, () -> submit(caller, at, new Mutation.Truncate(at, size)));
     }
 
     /** Creates an empty file. */
