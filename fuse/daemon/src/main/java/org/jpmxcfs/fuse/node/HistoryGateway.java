@@ -53,6 +53,8 @@ final class HistoryGateway implements AutoCloseable {
 
     private final NodeConfig config;
     private final HistorySupervisor supervisor;
+    private String findings = ""; // guarded by this, as are its bytes
+    private byte[] findingsBytes = {};
 
     /**
      * A gateway whose process is not started yet.
@@ -234,7 +236,16 @@ final class HistoryGateway implements AutoCloseable {
         return supervisor
                 .ready()
                 .flatMap(child -> child.check(Duration.ZERO))
-                .map(checked -> checked.json().getBytes(StandardCharsets.UTF_8));
+                .map(checked -> encoded(checked.json()));
+    }
+
+    /** All readers of one result share one array. */
+    private synchronized byte[] encoded(String json) {
+        if (!json.equals(findings)) {
+            findings = json;
+            findingsBytes = json.getBytes(StandardCharsets.UTF_8);
+        }
+        return findingsBytes;
     }
 
     @Override

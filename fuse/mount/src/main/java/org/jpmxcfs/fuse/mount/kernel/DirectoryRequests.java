@@ -3,40 +3,34 @@ package org.jpmxcfs.fuse.mount.kernel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Opcode;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Reply;
 import org.jpmxcfs.fuse.mount.ops.DirectoryEntry;
 import org.jpmxcfs.fuse.mount.ops.Errnos;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.util.BinarySearch;
+import org.jpmxcfs.log.util.BoundedCache;
 
 /** Answers requests about open directories. */
 final class DirectoryRequests {
+    static final int LISTING_BYTES_MAX = 16 << 20;
+    static final int ENTRY_BYTES = 64; // the tree owns the name
+
     private final TreeOperations operations;
     private final KernelCache cache;
     private final NodeRequests nodes;
-    private final Map<Long, OpenDirectory> directories = new ConcurrentHashMap<>(); // by handle
+    private final BoundedCache<Long, Listing> listings =
+            new BoundedCache<>(LISTING_BYTES_MAX); // by handle
 
     /**
-     * A directory that a client has open, with its names when it was last read. They are sorted by
-     * inode, and the inode is also the offset to continue from. Another process may have answered
-     * the first part of a listing, so it may start at any offset.
+     * The names of an open directory when it was last read. They are sorted by inode, and the inode
+     * is also the offset to continue from. So a listing can be read again at any offset: after it
+     * was evicted, or if another process has answered its first part.
      */
-    private static final class OpenDirectory {
+    private record Listing(List<DirectoryEntry> entries) {
         private static final int DOTS = 2; // the directory itself and its parent come first
 
-        final KnownNode node;
-
-        final List<DirectoryEntry> entries = new ArrayList<>();
-        boolean isRead;
-
-        OpenDirectory(KnownNode node) {
-            this.node = node;
-        }
-
-        void sort() {
+        Listing {
             if (entries.size() > DOTS) {
                 entries.subList(DOTS, entries.size())
                         .sort(Comparator.comparingLong(DirectoryEntry::inode));
@@ -65,14 +59,12 @@ final class DirectoryRequests {
         if (node == null) {
             return -Errnos.ESTALE;
         }
-        long handle = RequestContext.newHandle();
-        directories.put(handle, new OpenDirectory(node));
-        context.reply.putOpened(handle, 0);
+        context.reply.putOpened(RequestContext.newHandle(), 0);
         return 0;
     }
 
     int release(RequestContext context) {
-        directories.remove(context.request.handle());
+        listings.remove(context.request.handle());
         return 0;
     }
 
@@ -82,58 +74,39 @@ final class DirectoryRequests {
      */
     int read(RequestContext context) {
         boolean withStatus = context.request.opcode() == Opcode.READDIRPLUS;
-        OpenDirectory directory = directory(context);
-        if (directory == null) {
-            return -Errnos.EBADF;
-        }
-        synchronized (directory) {
-            long offset = context.request.offset();
-            if (offset == 0 || !directory.isRead) {
-                int result = readNames(directory);
-                if (result != 0) {
-                    return result;
-                }
-            }
-            context.reply.beginListing(context.request.size());
-            boolean hasRoom = true;
-            for (int i = directory.indexAt(offset); hasRoom && i < directory.entries.size(); i++) {
-                DirectoryEntry entry = directory.entries.get(i);
-                hasRoom =
-                        (!withStatus || putStatus(context, directory, entry))
-                                && context.reply.putName(entry, directory.offsetAfter(i));
-            }
-            return 0;
-        }
-    }
-
-    /** The directory that a client has open, also if another process has opened it; or null. */
-    private OpenDirectory directory(RequestContext context) {
-        long handle = context.request.handle();
-        OpenDirectory directory = directories.get(handle);
-        KnownNode node = directory == null ? cache.known.get(context.request.node()) : null;
+        KnownNode node = cache.known.get(context.request.node());
         if (node == null) {
-            return directory;
+            return 0; // a directory that was removed while it was open is empty
         }
-        return directories.computeIfAbsent(handle, id -> new OpenDirectory(node));
-    }
-
-    private int readNames(OpenDirectory directory) {
-        directory.isRead = true;
-        directory.entries.clear();
-        int result = operations.list(directory.node.at(), directory.entries);
-        directory.sort();
-        // A directory that was removed while it was open is empty.
-        return result == -Errnos.ENOENT ? 0 : result;
+        long offset = context.request.offset();
+        Listing listing = offset == 0 ? null : listings.get(context.request.handle());
+        if (listing == null) {
+            List<DirectoryEntry> entries = new ArrayList<>();
+            int result = operations.list(node.at(), entries);
+            if (result != 0) {
+                return result == -Errnos.ENOENT ? 0 : result;
+            }
+            listing = new Listing(entries);
+            listings.put(context.request.handle(), listing, (long) ENTRY_BYTES * entries.size());
+        }
+        context.reply.beginListing(context.request.size());
+        boolean hasRoom = true;
+        for (int i = listing.indexAt(offset); hasRoom && i < listing.entries.size(); i++) {
+            DirectoryEntry entry = listing.entries.get(i);
+            hasRoom =
+                    (!withStatus || putStatus(context, node.inode, entry))
+                            && context.reply.putName(entry, listing.offsetAfter(i));
+        }
+        return 0;
     }
 
     /** Adds the node and attributes of a name. Returns false if there is no space for the name. */
-    private boolean putStatus(
-            RequestContext context, OpenDirectory directory, DirectoryEntry entry) {
+    private boolean putStatus(RequestContext context, long directory, DirectoryEntry entry) {
         Reply reply = context.reply;
         if (!reply.hasRoomForEntry(entry.name())) {
             return false;
         }
-        KnownNode node = entry.isDots() ? null : nodes.listed(context, directory.node.inode, entry);
+        KnownNode node = entry.isDots() ? null : nodes.listed(context, directory, entry);
         if (node == null) {
             reply.putNoEntry();
         } else {

@@ -17,6 +17,9 @@ final class FileRequests {
     private static final int O_TRUNC = 01000;
     private static final int PAGE_MASK = NativeBuffer.PAGE_BYTES - 1;
 
+    /** Open files at which users other than root get ENFILE. Each takes about 100 bytes. */
+    static final int OPEN_COUNT_MAX = 1 << 17;
+
     private final TreeOperations operations;
     private final KernelCache cache;
     private final NodeRequests nodes;
@@ -36,7 +39,14 @@ final class FileRequests {
         this.nodes = nodes;
     }
 
+    private boolean areTooManyOpen(RequestContext context) {
+        return files.size() >= (context.request.uid() == 0 ? 2 * OPEN_COUNT_MAX : OPEN_COUNT_MAX);
+    }
+
     int open(RequestContext context) {
+        if (areTooManyOpen(context)) {
+            return -Errnos.ENFILE;
+        }
         KnownNode node = cache.known.get(context.request.node());
         if (node == null) {
             return -Errnos.ESTALE;
@@ -51,7 +61,7 @@ final class FileRequests {
         if (!node.opened()) {
             return -Errnos.ESTALE;
         }
-        long handle = operations.open(node.at(), flags);
+        long handle = operations.open(context.caller(), node.at(), flags);
         if (handle >= 0 && !isThere(context, node, isWriting && !isCreated)) {
             handle = -Errnos.ESTALE; // makes the kernel repeat the lookup
         }
@@ -90,6 +100,9 @@ final class FileRequests {
     }
 
     int create(RequestContext context) {
+        if (areTooManyOpen(context)) {
+            return -Errnos.ENFILE;
+        }
         int flags = context.request.openFlags();
         Name name = cache.name(context.request);
         KnownNode node = nodes.createNode(context, name, NodeType.FILE);
@@ -127,14 +140,18 @@ final class FileRequests {
         return result == 0 ? operations.status(node.at(), context.status) : result;
     }
 
-    /** The file with this handle, which is opened again if another process gave it; or null. */
-    private OpenFile file(long handle, long id) {
+    /** The file of a request, which is opened again if another process gave it; or null. */
+    private OpenFile file(RequestContext context) {
+        long handle = context.request.handle();
         OpenFile file = files.get(handle);
-        KnownNode node = file == null ? cache.known.get(id) : null;
+        KnownNode node = file == null ? cache.known.get(context.request.node()) : null;
         if (node == null) {
             return file;
         }
-        long opened = ComputedInodes.includes(node.inode) ? operations.open(node.at(), 0) : 0;
+        long opened =
+                ComputedInodes.includes(node.inode)
+                        ? operations.open(context.caller(), node.at(), 0)
+                        : 0;
         OpenFile again = new OpenFile(node, Math.max(opened, 0), false);
         file = files.putIfAbsent(handle, again);
         if (file != null) { // another thread was first
@@ -148,7 +165,7 @@ final class FileRequests {
     }
 
     int read(RequestContext context) {
-        OpenFile file = file(context.request.handle(), context.request.node());
+        OpenFile file = file(context);
         if (file == null) {
             return -Errnos.EBADF;
         }
@@ -172,7 +189,7 @@ final class FileRequests {
     }
 
     int write(RequestContext context) {
-        OpenFile file = file(context.request.handle(), context.request.node());
+        OpenFile file = file(context);
         if (file == null) {
             return -Errnos.EBADF;
         }
@@ -214,7 +231,7 @@ final class FileRequests {
             if (removed != null) {
                 boolean isAppend = (flags & TreeOperations.O_APPEND) != 0;
                 count = isAppend ? removed.append(data) : removed.write(offset, data);
-                cache.note(node.inode);
+                cache.retain(removed);
             }
             return count;
         } finally {

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.mount.ops.Errnos;
 import org.jpmxcfs.fuse.mount.ops.FileStatus;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
 import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.util.BoundedCache;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Content;
@@ -77,12 +78,17 @@ final class KernelCache implements TreeListener {
 
     private static final Duration REPLACED_WITHIN = Duration.ofSeconds(3);
 
+    /** Limits the contents of removed files in use, and again those passed in a handover. */
+    static final int REMOVED_BYTES_MAX = 32 << 20;
+
     private final TreeOperations operations;
     final NameCaching names;
     private final Notifier notifier;
     private final LongSupplier nanoClock;
     final KnownNodes known;
     private final KillNotes notes;
+    private final BoundedCache<RemovedNode, RemovedNode> retained =
+            new BoundedCache<>(REMOVED_BYTES_MAX);
     private volatile boolean isReplacing; // files are displaced, but readers still see them
 
     /**
@@ -126,7 +132,17 @@ final class KernelCache implements TreeListener {
         known.forget(id, count);
         if (node != null && !node.isKnown() && (node.removed != null || node.isAlias())) {
             notes.forget(id);
+            retained.remove(node.removed);
         }
+    }
+
+    /** Notes a removed file that is new or was changed. Beyond the limit, older ones are lost. */
+    void retain(RemovedNode left) {
+        for (RemovedNode evicted : retained.put(left, left, left.size())) {
+            evicted.discard();
+            note(evicted.inode());
+        }
+        note(left.inode());
     }
 
     /** Notes the content of a file that is about to be removed or replaced, if it is open. */
@@ -158,8 +174,18 @@ final class KernelCache implements TreeListener {
     /** What another process has to know of the nodes. */
     List<PassedMount.Node> passedNodes() {
         List<PassedMount.Node> passed = new ArrayList<>();
+        long[] copiedBytes = {0};
         known.forEach(
-                node -> passed.add(node.passed(node.isUncounted() ? node.removed : left(node))));
+                node -> {
+                    RemovedNode left = node.isUncounted() ? node.removed : left(node);
+                    if (left != null && node.removed == null) {
+                        copiedBytes[0] += left.size();
+                        if (copiedBytes[0] > REMOVED_BYTES_MAX) {
+                            left.discard();
+                        }
+                    }
+                    passed.add(node.passed(left));
+                });
         return passed;
     }
 
@@ -202,7 +228,7 @@ final class KernelCache implements TreeListener {
                     && node.removed == null
                     && operations.status(node.at(), new FileStatus()) == -Errnos.ENOENT) {
                 node.removed = removed.computeIfAbsent(node.inode, inode -> passed.left());
-                note(node.inode); // the last process may have had no place for it
+                retain(node.removed); // the last process may have had no place for its note
             }
         }
     }
@@ -217,7 +243,7 @@ final class KernelCache implements TreeListener {
             known.forEach(
                     left.inode(),
                     node -> node.removed = node.removed == null ? left : node.removed);
-            note(left.inode());
+            retain(left);
         }
         for (long inode : missed.displaced()) {
             known.forEach(inode, KnownNode::displace);
@@ -438,7 +464,7 @@ final class KernelCache implements TreeListener {
                     attributesChanged(node, node == asked);
                 });
         if (left[0] != null) {
-            note(entry.inode());
+            retain(left[0]);
         }
     }
 

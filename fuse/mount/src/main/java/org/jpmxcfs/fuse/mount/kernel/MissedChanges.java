@@ -15,14 +15,14 @@ import org.jpmxcfs.materializer.tree.TreeListeners;
  * the mount and the takeover. Clients may have it open, and may be about to rename it.
  */
 public final class MissedChanges implements TreeListener {
-    /** A transfer may displace a whole tree. Reading the files beyond this fails. */
-    private static final long DISPLACED_BYTES_MAX = 16 << 20;
+    /** Other nodes may replace a whole tree many times. Reading the files beyond this fails. */
+    private static final long REMOVED_BYTES_MAX = 16 << 20;
 
     private final TreeListeners tree;
     private final List<RemovedNode> removed = new ArrayList<>(); // guarded by this, as are the next
     private final Set<Long> renamed = new HashSet<>(); // inodes
     private final Set<Long> displaced = new HashSet<>(); // inodes
-    private long displacedBytes;
+    private long removedBytes;
 
     /** Begins before the first change of another node is applied. */
     public MissedChanges(TreeListeners tree) {
@@ -32,16 +32,16 @@ public final class MissedChanges implements TreeListener {
 
     @Override
     public synchronized void removed(Attributes entry, Supplier<Content> content) {
-        removed.add(RemovedNode.of(entry.inode(), entry.isDirectory(), entry.mtime(), content));
+        removedBytes += entry.size();
+        if (removedBytes <= REMOVED_BYTES_MAX) {
+            removed.add(RemovedNode.of(entry.inode(), entry.isDirectory(), entry.mtime(), content));
+        }
     }
 
     @Override
     public synchronized void displaced(Attributes file, Supplier<Content> content) {
         displaced.add(file.inode());
-        displacedBytes += file.size();
-        if (displacedBytes <= DISPLACED_BYTES_MAX) {
-            removed(file, content);
-        }
+        removed(file, content);
     }
 
     @Override

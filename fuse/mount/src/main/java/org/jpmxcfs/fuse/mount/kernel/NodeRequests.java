@@ -354,7 +354,7 @@ final class NodeRequests {
             return -Errnos.ESTALE;
         }
         result = removed.truncate(size);
-        cache.note(node.inode);
+        cache.retain(removed);
         return result;
     }
 

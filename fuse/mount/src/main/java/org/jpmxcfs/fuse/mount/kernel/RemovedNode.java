@@ -27,7 +27,7 @@ final class RemovedNode {
     @JsonProperty private final long inode;
     @JsonProperty private final boolean isDirectory;
     @JsonProperty private final long mtime;
-    private byte[] content; // guarded by this; null if it could not be read
+    private byte[] content; // guarded by this; null if it could not be read, or was discarded
 
     @JsonCreator
     RemovedNode(
@@ -71,6 +71,11 @@ final class RemovedNode {
 
     synchronized int size() {
         return content == null ? 0 : content.length;
+    }
+
+    /** Frees the content; clients get {@code EIO} from now on. */
+    synchronized void discard() {
+        content = null;
     }
 
     synchronized void status(FileStatus into) {

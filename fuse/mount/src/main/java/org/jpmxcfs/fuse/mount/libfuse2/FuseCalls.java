@@ -172,7 +172,7 @@ final class FuseCalls {
     }
 
     private int open(Location at, long file) {
-        long handle = operations.open(at, MEMORY.getInt(file + FILE_FLAGS));
+        long handle = operations.open(caller(), at, MEMORY.getInt(file + FILE_FLAGS));
         if (handle < 0) {
             return (int) handle;
         }

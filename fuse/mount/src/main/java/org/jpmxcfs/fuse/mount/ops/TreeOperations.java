@@ -175,11 +175,11 @@ public class TreeOperations {
      * needed. Opening a file of the tree for writing fails at once if changes would be refused,
      * because the mode does not stop root.
      */
-    public long open(Location at, int flags) {
+    public long open(Caller caller, Location at, int flags) {
         VirtualFile file = virtualFile(at);
         if (file != null) {
             beforeContent(file);
-            return virtualFiles.open(file);
+            return virtualFiles.open(file, caller.uid() == ROOT_UID);
         }
         boolean isAllowed = (flags & O_WRITING) == 0 || (sequencer.isQuorate() && !isClusterId(at));
         return isAllowed ? 0 : -Errnos.EACCES;
@@ -200,7 +200,8 @@ public class TreeOperations {
     public int read(Location at, long handle, long offset, int length, ByteSink sink) {
         VirtualFile file = virtualFile(at);
         if (file != null) {
-            return copy(virtualFiles.content(file, handle), offset, length, sink);
+            byte[] content = virtualFiles.content(file, handle);
+            return content == null ? -Errnos.ESTALE : copy(content, offset, length, sink);
         }
         Tree tree = trees.get();
         Attributes entry = tree.find(at);

@@ -45,6 +45,7 @@ final class FakeKernel implements AutoCloseable {
     private static final int MSG_DONTWAIT = 0x40;
     private static final int MESSAGE_BYTES_MAX = 1 << 13;
     private static final int TEXT_BYTES_MAX = 100;
+    private static final int UID_OFFSET = 24;
     private static final int O_WRONLY = 1;
     private static final int O_CREAT = 0100;
     private static final int O_TRUNC = 01000;
@@ -81,6 +82,7 @@ final class FakeKernel implements AutoCloseable {
     private final Set<Long> invalidated = new HashSet<>();
     private final Set<Long> evicted = new HashSet<>();
     private long requests;
+    private int uid;
 
     /** Mounts an empty tree, which says that it shows these changes. */
     FakeKernel(ChangeScope changes) throws IOException {
@@ -180,6 +182,25 @@ final class FakeKernel implements AutoCloseable {
         long[] range = {handle, 0, 3 * entryBytes, 0, 0};
         return request(Opcode.READDIRPLUS, TreeOperations.ROOT, range)
                 .getLong(Reply.HEADER_BYTES + 2 * entryBytes);
+    }
+
+    /** Makes the next requests as this user. */
+    void actAs(int user) {
+        uid = user;
+    }
+
+    /** Opens the root, and reads its first names. Returns the handle. */
+    long beginListing() {
+        long handle = firstNumber(request(Opcode.OPENDIR, TreeOperations.ROOT, new long[1]));
+        listFrom(handle, 0);
+        return handle;
+    }
+
+    /** The next part of a listing of the root, with its names among other bytes. */
+    String listFrom(long handle, long offset) {
+        long[] range = {handle, offset, TEXT_BYTES_MAX, 0, 0};
+        ByteBuffer answer = request(Opcode.READDIR, TreeOperations.ROOT, range);
+        return text(answer.position(Reply.HEADER_BYTES));
     }
 
     /** Forgets lookups of a node. */
@@ -294,6 +315,7 @@ final class FakeKernel implements AutoCloseable {
 
     private void send(Opcode opcode, long node, long[] numbers, String... names) {
         ByteBuffer message = message(opcode, ++requests, node, numbers, names);
+        message.putInt(UID_OFFSET, uid);
         send(Arrays.copyOf(message.array(), message.limit()));
     }
 

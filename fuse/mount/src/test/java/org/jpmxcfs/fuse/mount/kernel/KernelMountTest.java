@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.fuse.mount.kernel.protocol.Reply;
 import org.jpmxcfs.fuse.mount.ops.Errnos;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -354,6 +356,83 @@ class KernelMountTest {
             kernel.change(new Mutation.Delete(Location.of("old")));
             long handle = kernel.open(file);
             return handle == -Errnos.ESTALE ? "gone" : kernel.read(file, handle);
+        }
+    }
+
+    /**
+     * Opens a new file of the largest size, which another node removes. Returns node and handle.
+     */
+    private static long[] openAndRemove(FakeKernel kernel, String name) {
+        kernel.change(new Mutation.Create(Location.of(name)));
+        kernel.change(new Mutation.Truncate(Location.of(name), Limits.FILE_BYTES_MAX));
+        long node = kernel.lookUp(name);
+        long handle = kernel.open(node);
+        kernel.change(new Mutation.Delete(Location.of(name)));
+        return new long[] {node, handle};
+    }
+
+    @Test
+    void shouldDiscardTheOldestRemovedFileOnlyIfTooManyBytesAreInUse() throws IOException {
+        try (FakeKernel kernel = kernel(ChangeScope.SHARED)) {
+            // given
+            int count = KernelCache.REMOVED_BYTES_MAX / Limits.FILE_BYTES_MAX;
+            long old = kernel.lookUp("old");
+            long reader = kernel.open(old);
+            kernel.change(new Mutation.Delete(Location.of("old")));
+
+            // when, then
+            for (int i = 0; i < count; i++) {
+                long[] file = openAndRemove(kernel, "closed" + i);
+                kernel.release(file[0], file[1]);
+                kernel.forget(file[0], 1);
+            }
+            assertEquals("first", kernel.read(old, reader));
+            for (int i = 0; i < count; i++) {
+                long[] file = openAndRemove(kernel, "held" + i);
+                assertEquals("\0".repeat(100), kernel.read(file[0], file[1]));
+            }
+            assertEquals("", kernel.read(old, reader));
+        }
+    }
+
+    @Test
+    void shouldReadAListingAgainThatOtherOpenDirectoriesHaveEvicted() throws IOException {
+        try (FakeKernel kernel = kernel(ChangeScope.SHARED)) {
+            // given
+            int names = 2000;
+            for (int i = 0; i < names; i++) {
+                kernel.change(new Mutation.Create(Location.of("file" + i)));
+            }
+            long first = kernel.beginListing();
+            long afterLastFile = kernel.lookUp("file" + (names - 1)) + 1;
+            kernel.change(new Mutation.Create(Location.of("later")));
+            assertFalse(kernel.listFrom(first, afterLastFile).contains("later"));
+
+            // when
+            int listingBytes = names * DirectoryRequests.ENTRY_BYTES;
+            for (int i = 0; i <= DirectoryRequests.LISTING_BYTES_MAX / listingBytes; i++) {
+                kernel.beginListing();
+            }
+
+            // then
+            assertTrue(kernel.listFrom(first, afterLastFile).contains("later"));
+        }
+    }
+
+    @Test
+    void shouldLeaveDescriptorsToRootWhenAnotherUserHasTooMany() throws IOException {
+        try (FakeKernel kernel = kernel(ChangeScope.SHARED)) {
+            // given
+            long file = kernel.lookUp("old");
+            kernel.actAs(33);
+            for (int i = 0; i < FileRequests.OPEN_COUNT_MAX; i++) {
+                kernel.open(file);
+            }
+
+            // when, then
+            assertEquals(-Errnos.ENFILE, kernel.open(file));
+            kernel.actAs(0);
+            assertNotEquals(-Errnos.ENFILE, kernel.open(file));
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.mount.ChangeScope;
+import org.jpmxcfs.fuse.mount.ops.Caller;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.mount.ops.FileStatus;
 import org.jpmxcfs.fuse.mount.ops.TreeOperations;
@@ -246,9 +247,9 @@ final class ServedTree implements AutoCloseable {
         }
 
         @Override
-        public long open(Location at, int flags) {
+        public long open(Caller caller, Location at, int flags) {
             interrupt("open", at);
-            return super.open(at, flags);
+            return super.open(caller, at, flags);
         }
 
         @Override

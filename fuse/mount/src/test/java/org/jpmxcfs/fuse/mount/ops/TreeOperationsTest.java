@@ -122,8 +122,8 @@ class TreeOperationsTest {
         order.submit(new Mutation.Create(id));
 
         for (Location at : List.of(id, Location.of(tree.find(id).inode()))) {
-            assertEquals(0, operations.open(at, READ_ONLY));
-            assertEquals(-Errnos.EACCES, operations.open(at, WRITE_ONLY));
+            assertEquals(0, operations.open(CALLER, at, READ_ONLY));
+            assertEquals(-Errnos.EACCES, operations.open(CALLER, at, WRITE_ONLY));
             assertEquals(-Errnos.EACCES, operations.write(CALLER, at, 0, new byte[1], 0));
             assertEquals(-Errnos.EACCES, operations.truncate(CALLER, at, 0));
             assertEquals(-Errnos.EACCES, operations.setMtime(CALLER, at, 9));
@@ -180,6 +180,18 @@ class TreeOperationsTest {
         assertEquals("hello, world", fileText());
     }
 
+    @Test
+    void shouldFailToReadAComputedFileWhoseContentIsGone() {
+        // given
+        Location computed = Location.of(".rrd");
+        long handle = operations.open(CALLER, computed, READ_ONLY);
+        operations.release(handle);
+
+        // when, then
+        assertEquals(
+                -Errnos.ESTALE, operations.read(computed, handle, 0, 1, (bytes, from, n) -> {}));
+    }
+
     /** A named call. */
     record Call(String name, ToIntFunction<TreeOperations> run) {
         @Override
@@ -202,8 +214,8 @@ class TreeOperationsTest {
                 new Call("rename", o -> o.rename(CALLER, FILE, fresh)),
                 new Call("utime", o -> o.setMtime(CALLER, FILE, 9)),
                 new Call("renew a lock", o -> o.setMtime(CALLER, LOCK, 9_000)),
-                new Call("open to write", o -> (int) o.open(FILE, WRITE_ONLY)),
-                new Call("open to read and write", o -> (int) o.open(FILE, READ_WRITE)));
+                new Call("open to write", o -> (int) o.open(CALLER, FILE, WRITE_ONLY)),
+                new Call("open to read and write", o -> (int) o.open(CALLER, FILE, READ_WRITE)));
     }
 
     @ParameterizedTest
@@ -239,14 +251,14 @@ class TreeOperationsTest {
         order.quorate = false;
 
         // when, then
-        assertEquals(0, operations.open(FILE, READ_ONLY));
+        assertEquals(0, operations.open(CALLER, FILE, READ_ONLY));
         assertEquals("hello", text(FILE));
         int directory = FileModes.DIRECTORY;
         Map<String, Integer> listed =
                 Map.of(".", directory, "..", directory, "empty", directory, "file", FileModes.FILE);
         assertEquals(listed, list("dir"));
         assertEquals("nodes/node1", operations.linkTarget(Location.of("local")));
-        assertTrue(operations.open(Location.of(".rrd"), READ_ONLY) > 0);
+        assertTrue(operations.open(CALLER, Location.of(".rrd"), READ_ONLY) > 0);
         assertTrue(operations.usage().blocksFree() < operations.usage().blocks());
         assertEquals(0, operations.sync());
     }
@@ -466,7 +478,7 @@ class TreeOperationsTest {
 
         // when
         served.status(Location.of(".slow"), new FileStatus());
-        served.release(served.open(Location.of(".slow"), READ_ONLY));
+        served.release(served.open(CALLER, Location.of(".slow"), READ_ONLY));
 
         // then
         assertEquals(List.of("wait", "compute", "wait", "compute"), steps);
