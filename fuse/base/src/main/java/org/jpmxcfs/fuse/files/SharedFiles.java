@@ -8,7 +8,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -41,13 +43,22 @@ public interface SharedFiles {
     default SortedMap<String, byte[]> contents(Collection<String> paths, Predicate<String> isWanted)
             throws IOException {
         SortedMap<String, byte[]> files = new TreeMap<>();
+        for (String path : filePaths(paths, isWanted)) {
+            read(path).ifPresent(found -> files.put(path, found)); // it may disappear at any time
+        }
+        return files;
+    }
+
+    /** The paths of all wanted files at or below some paths. */
+    default SortedSet<String> filePaths(Collection<String> paths, Predicate<String> isWanted)
+            throws IOException {
+        SortedSet<String> files = new TreeSet<>();
         Deque<String> left = new ArrayDeque<>(paths);
         while (!left.isEmpty()) {
             String path = left.pop();
             Kind kind = path.isEmpty() || isWanted.test(path) ? kind(path) : Kind.NOTHING;
             if (kind == Kind.FILE) {
-                // It may disappear at any time.
-                read(path).ifPresent(found -> files.put(path, found));
+                files.add(path);
             } else if (kind == Kind.DIRECTORY) {
                 list(path).forEach(name -> left.push(path.isEmpty() ? name : path + '/' + name));
             }

@@ -3,21 +3,13 @@ package org.jpmxcfs.fuse.trial;
 import static org.jpmxcfs.fuse.files.TrialPaths.DIRECTORY;
 import static org.jpmxcfs.fuse.files.TrialPaths.SAVED;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
 import org.jpmxcfs.fuse.files.ClusterLock;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
@@ -33,7 +25,6 @@ public final class TrialFiles {
     private static final String RECORD = "trial-";
 
     private static final int PART_BYTES = 512 << 10;
-    private static final int PARTS_MAX = 32;
 
     private final SharedFiles files;
 
@@ -89,14 +80,14 @@ public final class TrialFiles {
         return trial;
     }
 
-    /** The contents that a trial has saved, by path. */
-    SortedMap<String, byte[]> saved(Trial trial) throws IOException {
+    /** The contents that a trial has saved. */
+    SavedFiles saved(Trial trial) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         for (int part = 0; part < trial.parts(); part++) {
             String path = SAVED + part;
             archive.write(files.read(path).orElseThrow(() -> missing(path)));
         }
-        return readZip(archive.toByteArray());
+        return new SavedFiles(archive.toByteArray());
     }
 
     private static UserException missing(String path) {
@@ -115,6 +106,16 @@ public final class TrialFiles {
             files.replace(SAVED + part, saved.get(part));
         }
         files.replace(Stage.PENDING.path(), StatusJson.bytes(trial));
+    }
+
+    /** Splits an archive into parts that fit into files of the tree. */
+    static List<byte[]> toParts(byte[] archive) {
+        List<byte[]> parts = new ArrayList<>();
+        for (int from = 0; from < archive.length; from += PART_BYTES) {
+            parts.add(
+                    Arrays.copyOfRange(archive, from, Math.min(archive.length, from + PART_BYTES)));
+        }
+        return parts;
     }
 
     /** Takes the trial to a later stage. Only one of several callers at once gets true. */
@@ -139,46 +140,5 @@ public final class TrialFiles {
         for (String path : savedPaths()) {
             files.delete(path);
         }
-    }
-
-    // --- saved contents -------------------------------------------------------------------------
-
-    /**
-     * Contents of files as a zip archive in parts that fit into files of the tree. The history has
-     * them, too, but members of earlier versions undo a trial from these parts alone.
-     */
-    static List<byte[]> toParts(SortedMap<String, byte[]> files) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        // Names have one char for each byte.
-        try (ZipOutputStream zip = new ZipOutputStream(bytes, StandardCharsets.ISO_8859_1)) {
-            for (Map.Entry<String, byte[]> file : files.entrySet()) {
-                zip.putNextEntry(new ZipEntry(file.getKey()));
-                zip.write(file.getValue());
-                zip.closeEntry();
-            }
-        }
-        byte[] all = bytes.toByteArray();
-        List<byte[]> parts = new ArrayList<>();
-        for (int from = 0; from < all.length; from += PART_BYTES) {
-            parts.add(Arrays.copyOfRange(all, from, Math.min(all.length, from + PART_BYTES)));
-        }
-        if (parts.size() > PARTS_MAX) {
-            throw new UserException(
-                    "the %d files take more than %d MiB; name fewer paths"
-                            .formatted(files.size(), (long) PARTS_MAX * PART_BYTES >> 20));
-        }
-        return parts;
-    }
-
-    private static SortedMap<String, byte[]> readZip(byte[] archive) throws IOException {
-        SortedMap<String, byte[]> files = new TreeMap<>();
-        try (ZipInputStream zip =
-                new ZipInputStream(
-                        new ByteArrayInputStream(archive), StandardCharsets.ISO_8859_1)) {
-            for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
-                files.put(file.getName(), zip.readAllBytes());
-            }
-        }
-        return files;
     }
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.files.SequencedFiles;
@@ -69,14 +68,14 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
     /** A pending trial. Except for the final fields it belongs to the thread. */
     private static final class Followed {
         private final Trial trial;
-        private final SortedMap<String, byte[]> saved;
+        private final SavedFiles saved;
         private long endNanos;
         private boolean isByClock; // the end; false if this node saw the beginning
         private boolean hasWarned;
         private Long withoutQuorumNanos; // since when, after the end; null while there is quorum
         private boolean usesPreviousConfig;
 
-        Followed(Trial trial, SortedMap<String, byte[]> saved, long endNanos, boolean isByClock) {
+        Followed(Trial trial, SavedFiles saved, long endNanos, boolean isByClock) {
             this.trial = trial;
             this.saved = saved;
             this.endNanos = endNanos;
@@ -264,8 +263,8 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
 
     public record Pending(Trial trial, Duration left, List<String> changed) {}
 
-    /** The pending trial, if there is one. Any thread. */
-    public Optional<Pending> pending() {
+    /** The pending trial, if there is one. Any thread; one at a time holds files in memory. */
+    public synchronized Optional<Pending> pending() {
         Followed now = followed;
         if (now == null) {
             return Optional.empty();

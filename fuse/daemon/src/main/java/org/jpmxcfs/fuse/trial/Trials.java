@@ -10,7 +10,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -79,7 +78,7 @@ public final class Trials {
         }
         String ending = path.substring(path.lastIndexOf('/') + 1);
         Optional<String> similar =
-                files.contents(List.of(""), Trials::isCoverable).keySet().stream()
+                files.filePaths(List.of(""), Trials::isCoverable).stream()
                         .filter(other -> ("/" + other).endsWith("/" + ending))
                         .findFirst();
         return Optional.of(
@@ -111,7 +110,9 @@ public final class Trials {
                         "a trial of %s is pending; end it with 'jpmxcfs confirm' or 'jpmxcfs try --cancel'"
                                 .formatted(open.user()));
             }
-            List<byte[]> saved = TrialFiles.toParts(files.contents(paths, Trials::isCoverable));
+            List<byte[]> saved =
+                    TrialFiles.toParts(
+                            SavedFiles.pack(files, files.filePaths(paths, Trials::isCoverable)));
             Trial trial =
                     new Trial(
                             Trial.FORMAT,
@@ -216,12 +217,18 @@ public final class Trials {
         return records.find().filter(found -> found.trial().id().equals(trial.id()));
     }
 
-    List<String> changed(Trial trial, SortedMap<String, byte[]> saved) throws IOException {
+    List<String> changed(Trial trial, SavedFiles saved) throws IOException {
         List<String> covered = trial.paths().stream().map(Names::ofText).toList();
-        SortedMap<String, byte[]> now = files.contents(covered, Trials::isCoverable);
-        TreeSet<String> paths = new TreeSet<>(saved.keySet());
-        paths.addAll(now.keySet());
-        paths.removeIf(path -> ConfigVersion.isSameFile(path, saved.get(path), now.get(path)));
+        SortedSet<String> paths = files.filePaths(covered, Trials::isCoverable);
+        saved.forEach(
+                (path, content) -> {
+                    if (ConfigVersion.isSameFile(
+                            path, content, files.readIfFile(path).orElse(null))) {
+                        paths.remove(path);
+                    } else {
+                        paths.add(path);
+                    }
+                });
         return List.copyOf(paths);
     }
 
@@ -239,8 +246,8 @@ public final class Trials {
     }
 
     /** The saved {@code corosync.conf} as the successor of the present one, if they differ. */
-    Optional<byte[]> previousConfig(SortedMap<String, byte[]> saved) throws IOException {
-        byte[] previous = saved.get(CorosyncConf.PATH);
+    Optional<byte[]> previousConfig(SavedFiles saved) throws IOException {
+        byte[] previous = saved.config().orElse(null);
         return previous == null
                 ? Optional.empty()
                 : config().filter(now -> !ConfigVersion.isSameBesides(previous, now))
@@ -289,7 +296,7 @@ public final class Trials {
     }
 
     private Trial undo(Trial trial) throws IOException {
-        SortedMap<String, byte[]> saved = records.saved(trial);
+        SavedFiles saved = records.saved(trial);
         Trial decided = trial;
         if (trial.outcome() == null) {
             // Stored first, so that a node that has to go on does the same and names everything.
@@ -299,15 +306,17 @@ public final class Trials {
         List<String> paths = decided.outcome().restored().stream().map(Names::ofText).toList();
         Rollback rollback = new Rollback(files);
         for (String path : paths) {
-            if (!saved.containsKey(path)) {
+            if (!saved.contains(path)) {
                 takeStep(decided, path, () -> rollback.deleteFile(path));
             }
         }
-        for (String path : paths) {
-            if (saved.containsKey(path)) {
-                takeStep(decided, path, () -> rollback.restore(path, saved.get(path)));
-            }
-        }
+        Set<String> restored = Set.copyOf(paths);
+        saved.forEach(
+                (path, content) -> {
+                    if (restored.contains(path)) {
+                        takeStep(trial, path, () -> rollback.restore(path, content));
+                    }
+                });
         for (String path : madeDuring(decided)) {
             takeStep(decided, path, () -> rollback.deleteIfEmpty(path));
         }
@@ -337,11 +346,11 @@ public final class Trials {
     }
 
     /** Keeps state, files that another user has changed, and the corosync.conf of a new cluster. */
-    private Trial.Outcome decide(Trial trial, SortedMap<String, byte[]> saved) throws IOException {
+    private Trial.Outcome decide(Trial trial, SavedFiles saved) throws IOException {
         List<String> changed = changed(trial, saved);
         List<String> restored = new ArrayList<>(changed.stream().map(Names::toText).toList());
         List<String> kept = new ArrayList<>();
-        if (!saved.containsKey(CorosyncConf.PATH) && restored.remove(CorosyncConf.PATH)) {
+        if (!saved.contains(CorosyncConf.PATH) && restored.remove(CorosyncConf.PATH)) {
             kept.add(CorosyncConf.PATH + ": the cluster that was made meanwhile needs it");
         }
         if (!changed.isEmpty()) {

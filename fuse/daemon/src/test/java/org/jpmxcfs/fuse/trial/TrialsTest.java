@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +18,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -22,6 +28,7 @@ import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -393,6 +400,60 @@ class TrialsTest {
         assertEquals(
                 List.of("firewall/counters: state that Proxmox keeps up to date"), outcome.kept());
         assertEquals("new", text("firewall/counters"));
+    }
+
+    @Test
+    void shouldRefuseFilesThatAreOnlySmallWhenCompressed() throws IOException {
+        // given
+        for (int i = 0; i < SavedFiles.UNPACKED_BYTES_MAX / Limits.FILE_BYTES_MAX; i++) {
+            files.replace("firewall/" + i, new byte[Limits.FILE_BYTES_MAX]);
+        }
+
+        // when
+        UserException refused =
+                assertThrows(
+                        UserException.class,
+                        () -> trials.begin(ANNA, "a", LENGTH, List.of("firewall")));
+
+        // then
+        assertTrue(refused.getMessage().contains("more than 64 MiB"), refused.getMessage());
+        assertEquals(Optional.empty(), trials.records().find());
+    }
+
+    @Test
+    void shouldUndoALargerTrialOfAnEarlierVersionFileByFile() throws IOException {
+        // given: its one part has 125 MiB of files, which were deleted since
+        trials.begin(ANNA, "a", LENGTH, List.of("sdn"));
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            for (int i = 100; i < 225; i++) {
+                zip.putNextEntry(new ZipEntry("sdn/" + i));
+                zip.write(new byte[Limits.FILE_BYTES_MAX]);
+            }
+        }
+        files.replace(TrialPaths.SAVED + 0, archive.toByteArray());
+        long before = liveHeapBytes();
+        AtomicLong growth = new AtomicLong();
+        FailingFiles.Event measureAndStop =
+                () -> {
+                    growth.set(liveHeapBytes() - before);
+                    throw new IOException("dead");
+                };
+
+        // when
+        assertThrows(
+                UserException.class,
+                trials(new FailingFiles(files, "sdn/101", measureAndStop))::undo);
+
+        // then
+        assertEquals(Limits.FILE_BYTES_MAX, files.read("sdn/100").orElseThrow().length);
+        assertTrue(growth.get() < 60 << 20, growth + " bytes");
+    }
+
+    private static long liveHeapBytes() {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        memory.gc();
+        return memory.getHeapMemoryUsage().getUsed();
     }
 
     private void write(Author by, String path, String text) throws IOException {
