@@ -47,6 +47,9 @@ final class QbConnections {
             "IPC: the answer to request %d is larger than the %d bytes that a client takes (EMSGSIZE): ask for less, or read the files of the mount";
     private static final Connected ENDING = new Connected(null, 0);
 
+    /** A client chooses the size of its buffer. That of Proxmox's tools has 1 MiB. */
+    private static final int REQUEST_BYTES_MAX = 2 << 20;
+
     private final LibQb qb;
     private final QbLoop loop;
     private final IpcService service;
@@ -134,8 +137,9 @@ final class QbConnections {
      * The message as it is at this moment. It lies in memory that the client can change, and its
      * size is chosen by the client, so it is copied once and only the copy is checked.
      */
-    private static byte[] copy(Pointer message, long size, int sizeMax) {
-        boolean isPossible = size >= RequestReader.HEADER_BYTES && size <= sizeMax;
+    static byte[] copy(Pointer message, long size, int sizeMax) {
+        boolean isPossible =
+                size >= RequestReader.HEADER_BYTES && size <= Math.min(sizeMax, REQUEST_BYTES_MAX);
         byte[] copy = new byte[isPossible ? (int) size : RequestReader.HEADER_BYTES];
         message.get(0, copy, 0, copy.length);
         return copy;
