@@ -256,6 +256,15 @@ enum SabotageKind {
             ClusterScenario.SHORT_STALLS,
             5),
 
+    SILENCE_TIMEOUT_FIXED(
+            "the timeout for a leader or its majority never grows",
+            "own rule",
+            "transport.raft.core.Timeouts",
+            "return silenceFactor;",
+            "return 1;",
+            ClusterScenario.SLOW_MAJORITY,
+            20),
+
     LINK_MEANS_ONLINE(
             "a member counts as online because it has a link",
             "own rule",

@@ -60,7 +60,7 @@ final class Claims {
     }
 
     boolean isQuorate() {
-        return node.replica().lease().holdsAt(simulation.now());
+        return node.lease().holdsAt(simulation.now());
     }
 
     boolean showsOnline(SimulatedNode other) {
@@ -69,7 +69,7 @@ final class Claims {
 
     /** The replica has processed an input, which may have waited for the end of a pause. */
     void stepped(Input input, long arrivedNanos) {
-        long now = simulation.now();
+        long now = node.now();
         long heard = now - arrivedNanos > UNNOTICED_NANOS_MAX ? arrivedNanos : now;
         long term = node.replica().termState().term();
         if (input instanceof Input.Received received) {
@@ -106,7 +106,7 @@ final class Claims {
     }
 
     private long majorityHeardNanos() {
-        heardNanos.put(node.id(), simulation.now());
+        heardNanos.put(node.id(), node.now());
         long[] times =
                 voters().stream().mapToLong(id -> heardNanos.getOrDefault(id, NEVER)).toArray();
         Arrays.sort(times);
@@ -144,7 +144,7 @@ final class Claims {
 
     /** Learns of links and reports, and checks who is online; after all have checked quorum. */
     void checkOnline() {
-        if (node.isPaused()) {
+        if (node.isHanging()) {
             return; // it learns nothing, and its quorum ends
         }
         for (SimulatedNode other : simulation.nodes()) {
@@ -177,7 +177,7 @@ final class Claims {
     private void learnOf(SimulatedNode other) {
         boolean isLinked =
                 other.isUp()
-                        && !other.isPaused()
+                        && !other.isHanging()
                         && simulation.network().connects(node.id(), other.id());
         presence.linkChanged(other.id(), isLinked);
         if (isLinked) {

@@ -70,7 +70,13 @@ public enum ClusterScenario implements LongConsumer {
     /** Networks and disks stall for up to 5 s. */
     SHORT_STALLS(Outages::playShort),
 
-    /** They stall for longer than the quorum lasts. */
+    /** A leader is lost while each sync takes up to 1 s. */
+    SLOW_SYNCS(Outages::playSlowSyncs),
+
+    /** Syncs and messages of a majority take up to seconds, and the others fail. */
+    SLOW_MAJORITY(Liveness::play),
+
+    /** Networks and disks stall for longer than the quorum lasts. */
     LONG_STALL(Outages::playLong),
 
     /** A follower falls far behind. */
@@ -186,6 +192,7 @@ public enum ClusterScenario implements LongConsumer {
                     () -> candidate.replica().termState().role() == Role.PRE_CANDIDATE);
             long next = candidate.replica().termState().term() + 1;
             candidate.receive(voter.id(), new Message.VoteReply(next, true, true, false));
+            run.runFor(10 * MILLIS); // it syncs its vote
         }
         long term = candidate.replica().termState().term();
         candidate.receive(voter.id(), new Message.VoteReply(term - 1, false, true, false));
@@ -380,7 +387,7 @@ public enum ClusterScenario implements LongConsumer {
         SimulatedNode leader = run.leader();
         List<SimulatedNode> others = others(run, leader);
         SimulatedNode follower = others.get(0);
-        follower.slowSync(6000);
+        follower.slowSync(3 * SECONDS);
         run.connectOnly(leader, follower);
         for (int i = 0; i < 10; i++) {
             run.clients().submit(leader);
@@ -400,7 +407,7 @@ public enum ClusterScenario implements LongConsumer {
         SimulatedNode first = run.leader();
         List<SimulatedNode> others = others(run, first);
         SimulatedNode follower = others.remove(0);
-        follower.slowSync(6000);
+        follower.slowSync(3 * SECONDS);
         run.connectOnly(first, follower);
         run.clients().submit(first);
         run.runFor(50 * MILLIS);

@@ -37,7 +37,7 @@ final class Faults {
             copyOrPutBack(node);
             return;
         }
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(14)) {
             case 0, 1 -> kill(node);
             case 2 -> node.crashSoon();
             case 3 -> losePower(node);
@@ -46,7 +46,8 @@ final class Faults {
             case 6 -> cutOneWay(node);
             case 7, 8 -> simulation.network().heal();
             case 9 -> pause(node);
-            case 10 -> slowDisk(node);
+            case 10, 11 -> slowDisk(node);
+            case 12 -> slowLinks(node);
             default -> changeMembers();
         }
     }
@@ -120,7 +121,31 @@ final class Faults {
         if (random.nextInt(6) == 0) {
             node.hangDisk();
         } else {
-            node.slowSync(random.nextInt(4) == 0 ? 800 : 0);
+            SimulatedNode.Io[] kinds = SimulatedNode.Io.values();
+            SimulatedNode.Io io = kinds[random.nextInt(kinds.length)];
+            boolean isPerEntry = io == SimulatedNode.Io.WRITE || io == SimulatedNode.Io.APPLY;
+            disturb(node.latency(io), isPerEntry ? 20 * MILLIS : 2000 * MILLIS);
+        }
+    }
+
+    private void slowLinks(SimulatedNode node) {
+        boolean isOutgoing = random.nextBoolean();
+        for (SimulatedNode other : simulation.nodes()) {
+            if (other != node && random.nextBoolean()) {
+                int from = isOutgoing ? node.id() : other.id();
+                int to = isOutgoing ? other.id() : node.id();
+                disturb(simulation.network().latency(from, to), 1000 * MILLIS);
+            }
+        }
+    }
+
+    /** A stall, or a slow phase of some seconds. */
+    private void disturb(Latency latency, long slowNanosMax) {
+        if (random.nextBoolean()) {
+            latency.stall(random.nextLong(4000 * MILLIS));
+        } else {
+            latency.slowDownUpTo(random.nextLong(slowNanosMax));
+            simulation.after(random.nextLong(5000 * MILLIS), latency::heal);
         }
     }
 

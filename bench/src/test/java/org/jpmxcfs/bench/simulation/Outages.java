@@ -36,6 +36,25 @@ final class Outages {
         Violation.unless(refused == 0, "%d changes are refused in short stalls", refused);
     }
 
+    /** Each sync takes up to 1 s, and a short stall causes an election. Nothing is refused. */
+    static void playSlowSyncs(long seed) {
+        Outages outages = new Outages(seed);
+        outages.run.runFor(SECONDS);
+        outages.run.expectSteady();
+        long syncNanos = outages.random.nextLong(SECONDS);
+        for (SimulatedNode node : outages.members) {
+            node.latency(SimulatedNode.Io.BLOCKING_SYNC).slowDown(syncNanos, syncNanos);
+            node.slowSync(syncNanos);
+        }
+        outages.run.connectOnly();
+        outages.work(1500 * MILLIS);
+        outages.run.network().heal();
+        outages.work(10 * SECONDS);
+        outages.run.settle();
+        long refused = outages.run.clients().refusedCount();
+        Violation.unless(refused == 0, "%d changes are refused with slow syncs", refused);
+    }
+
     /** Stalls around and beyond the end of the quorum. */
     static void playLong(long seed) {
         Outages outages = new Outages(seed);
@@ -55,15 +74,27 @@ final class Outages {
     private void stall(long nanos) {
         List<SimulatedNode> affected =
                 members.stream().filter(node -> random.nextInt(3) != 0).toList();
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(6)) {
             case 0 -> run.connectOnly();
             case 1 -> run.connectOnly(affected.toArray(SimulatedNode[]::new));
-            case 2 -> affected.forEach(node -> node.pause(nanos)); // as by a frozen disk
-            default -> affected.forEach(node -> node.slowSync((int) (2 * nanos / MILLIS)));
+            case 2 -> affected.forEach(node -> node.pause(nanos));
+            case 3 -> affected.forEach(node -> stallDisk(node, nanos));
+            case 4 -> affected.forEach(node -> stallLinksTo(node, nanos));
+            default -> affected.forEach(node -> node.slowSync(nanos));
         }
         work(nanos);
         run.calm();
         work(random.nextLong(2 * SECONDS, 4 * SECONDS) + nanos);
+    }
+
+    private static void stallDisk(SimulatedNode node, long nanos) {
+        for (SimulatedNode.Io io : SimulatedNode.Io.values()) {
+            node.latency(io).stall(nanos);
+        }
+    }
+
+    private void stallLinksTo(SimulatedNode node, long nanos) {
+        members.forEach(from -> run.network().latency(from.id(), node.id()).stall(nanos));
     }
 
     private void work(long nanos) {

@@ -51,7 +51,9 @@ record Plan(
         /** All lose power at once, and a minority stays away for some minutes. */
         POWER_FAILURE,
         /** A majority continues from earlier disks without noticing it. */
-        ROLLBACK
+        ROLLBACK,
+        /** A majority is slow for good, and the others may fail: see {@link Liveness}. */
+        SLOW_MAJORITY
     }
 
     static Plan random(RandomGenerator random) {
@@ -75,17 +77,19 @@ record Plan(
                         0,
                         WHOLE,
                         false);
+        boolean isPlain = !membersChange && !copiesReturn;
         Ending ending =
                 switch (random.nextInt(6)) {
-                    case 0 -> Ending.POWER_FAILURE;
-                    case 1 -> Ending.ROLLBACK;
+                    case 0 -> isPlain ? Ending.POWER_FAILURE : Ending.HEALED;
+                    case 1 -> isPlain ? Ending.ROLLBACK : Ending.HEALED;
+                    case 2 -> Ending.SLOW_MAJORITY;
                     default -> Ending.HEALED;
                 };
         boolean isSlow = plan.lossPercent == 0 && plan.duplicatePercent == 0;
         return plan.with(
                 plan.syncsAlways,
                 plan.journalCountMax,
-                membersChange || copiesReturn ? Ending.HEALED : ending,
+                ending,
                 isSlow && random.nextBoolean() ? 2000 + random.nextInt(50_000) : 0,
                 random.nextBoolean() ? WHOLE : 20 + random.nextInt(50),
                 random.nextInt(3) == 0);

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.model.MalformedException;
+import org.jpmxcfs.transport.raft.core.Input;
 import org.jpmxcfs.transport.raft.core.Weight;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.jpmxcfs.transport.raft.wire.MessageCodec;
@@ -16,6 +17,7 @@ import org.jpmxcfs.transport.seeds.Violation;
 /** Delays, loses, repeats and reorders messages; directions between nodes can be cut. */
 final class SimulatedNetwork {
     private static final int CODED_ONE_OF = 10;
+    private static final long RECONNECT_NANOS_MAX = 500_000_000;
 
     private record Direction(int from, int to) {}
 
@@ -50,6 +52,9 @@ final class SimulatedNetwork {
     private final ByteBuffer buffer = ByteBuffer.allocate(1 << 20);
     private final Set<Direction> cut = new HashSet<>();
     private final Map<Direction, Line> lines = new HashMap<>();
+    private final Map<Direction, Latency> latencies = new HashMap<>(); // of those that were slow
+    private final Map<Direction, Long> arrivalNanos = new HashMap<>(); // of the last slow message
+    private final Set<Integer> reconnecting = new HashSet<>();
     private int siteCount = 1;
     private int farthestMillis;
     private long sentCount;
@@ -66,14 +71,17 @@ final class SimulatedNetwork {
     }
 
     void send(int from, int to, Message message) {
-        if (cut.contains(new Direction(from, to)) || random.nextInt(100) < lossPercent) {
+        boolean isClosed = reconnecting.contains(from) || reconnecting.contains(to);
+        if (isClosed
+                || cut.contains(new Direction(from, to))
+                || random.nextInt(100) < lossPercent) {
             return;
         }
         Line line = lines.get(new Direction(from, to));
         if (line != null && isBulk(message)) {
             long nanos = line.pass(message, simulation.now());
             if (nanos >= 0) {
-                deliver(from, to, message, nanos);
+                deliver(from, to, message, nanos + slowed(from, to, 0));
             }
             return;
         }
@@ -98,7 +106,7 @@ final class SimulatedNetwork {
         if (lossPercent > 0 && random.nextInt(100) == 0) {
             delayMicros *= 10;
         }
-        deliver(from, to, message, delayMicros * 1000);
+        deliver(from, to, message, slowed(from, to, delayMicros * 1000));
     }
 
     private void deliver(int from, int to, Message message, long nanos) {
@@ -107,6 +115,39 @@ final class SimulatedNetwork {
                 () -> {
                     if (!cut.contains(new Direction(from, to))) {
                         simulation.node(to).receive(from, message);
+                    }
+                });
+    }
+
+    /** A delay with what a slow phase or a stall adds; these keep the order of messages. */
+    private long slowed(int from, int to, long nanos) {
+        Direction direction = new Direction(from, to);
+        Latency latency = latencies.get(direction);
+        if (latency == null || latency.isHealthy()) {
+            return nanos;
+        }
+        long now = simulation.now();
+        return arrivalNanos.merge(direction, now + nanos + latency.draw(), Math::max) - now;
+    }
+
+    /** What one direction of a link takes in addition to the usual delay. */
+    Latency latency(int from, int to) {
+        return latencies.computeIfAbsent(
+                new Direction(from, to), direction -> new Latency(simulation, random, 1));
+    }
+
+    /** The connections of a node were closed: what is sent before there are new ones is lost. */
+    void reconnect(int id) {
+        reconnecting.add(id);
+        simulation.after(
+                random.nextLong(RECONNECT_NANOS_MAX),
+                () -> {
+                    reconnecting.remove(id);
+                    for (SimulatedNode other : simulation.nodes()) {
+                        if (other.id() != id && connects(id, other.id())) {
+                            other.step(new Input.Connected(id));
+                            simulation.node(id).step(new Input.Connected(other.id()));
+                        }
                     }
                 });
     }
@@ -210,6 +251,7 @@ final class SimulatedNetwork {
     void calm() {
         heal();
         lines.clear();
+        latencies.values().forEach(Latency::heal);
         lossPercent = 0;
         duplicatePercent = 0;
         delayMaxMillis = 3;

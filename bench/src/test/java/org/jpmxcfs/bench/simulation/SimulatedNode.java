@@ -1,9 +1,8 @@
 package org.jpmxcfs.bench.simulation;
 
 import java.io.ByteArrayOutputStream;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import org.jpmxcfs.transport.raft.core.Arbiter;
 import org.jpmxcfs.transport.raft.core.ContradictionException;
 import org.jpmxcfs.transport.raft.core.Identity;
 import org.jpmxcfs.transport.raft.core.Input;
+import org.jpmxcfs.transport.raft.core.QuorumLease;
 import org.jpmxcfs.transport.raft.core.Replica;
 import org.jpmxcfs.transport.raft.core.ReplicaRecovery;
 import org.jpmxcfs.transport.raft.core.RequestNumbers;
@@ -33,21 +33,42 @@ import org.jpmxcfs.transport.seeds.Violation;
 
 /** A node around the real replica: carries out its effects on a simulated disk and network. */
 final class SimulatedNode
-        implements Source,
-                Arbiter,
-                Step.Storage<SimulatedNode.Death>,
-                Step.World<SimulatedNode.Death> {
+        implements Source, Arbiter, Step.Storage<RuntimeException>, Step.World<RuntimeException> {
     private static final long MILLIS = 1_000_000;
+
+    /** The others close their connections to a node that does not answer for so long. */
+    private static final long DISCONNECT_NANOS = 2500 * MILLIS;
+
+    /** The kinds of I/O on a node, each with its longest time on a healthy machine. */
+    enum Io {
+        /** Into the page cache: an entry, or a part of a snapshot. */
+        WRITE(MILLIS / 50),
+        /** Of entries or the tree, on another thread. */
+        BACKGROUND_SYNC(4 * MILLIS),
+        /** On the replica's thread: of a vote, a truncation or a change of members. */
+        BLOCKING_SYNC(4 * MILLIS),
+        APPLY(MILLIS / 50),
+        /** Taking or installing one, on another thread. */
+        SNAPSHOT(55 * MILLIS);
+
+        private final long healthyNanosMax;
+
+        Io(long healthyNanosMax) {
+            this.healthyNanosMax = healthyNanosMax;
+        }
+    }
 
     private final Simulation simulation;
     private final RandomGenerator random;
     private final int id;
     private final SimulatedDisk disk;
     private SimulatedDisk copy; // an older one, to be put back; null before the first
-    private final Deque<Runnable> whilePaused = new ArrayDeque<>();
+    private final Map<Io, Latency> latencies = new EnumMap<>(Io.class);
     private final Map<Long, Long> tokens = new HashMap<>(); // of clients, by number of the request
     private Replica replica; // null while down
-    private Claims claims; // of the newest start
+    private SimulatedLoop loop; // of the newest start
+    private Claims claims; // likewise
+    private QuorumLease lease; // as of the last step that is carried out
     private RequestNumbers numbers;
     private AppliedState state;
     private AppliedTree tree;
@@ -57,11 +78,8 @@ final class SimulatedNode
     private long snapshotIndex;
     private long dueAtNanos; // when it has to do something by itself
     private long alarmAtNanos; // next time that this is checked
-    private int start; // counts starts: what was under way before does not happen
-    private boolean paused;
     private boolean diesSoon;
     private boolean dies; // in this step
-    private int slowSyncMillis;
     private boolean isDiskHanging;
 
     SimulatedNode(Simulation simulation, RandomGenerator random, int id, List<Member> founders) {
@@ -69,6 +87,9 @@ final class SimulatedNode
         this.random = random;
         this.id = id;
         this.disk = new SimulatedDisk(founders);
+        for (Io io : Io.values()) {
+            latencies.put(io, new Latency(simulation, random, io.healthyNanosMax));
+        }
     }
 
     int id() {
@@ -80,7 +101,25 @@ final class SimulatedNode
     }
 
     boolean isPaused() {
-        return paused;
+        return loop.isPaused();
+    }
+
+    /** Whether it is paused, or blocked by its disk. */
+    boolean isHanging() {
+        return loop.isHanging();
+    }
+
+    Latency latency(Io io) {
+        return latencies.get(io);
+    }
+
+    QuorumLease lease() {
+        return lease;
+    }
+
+    /** The time for its replica. */
+    long now() {
+        return loop.now();
     }
 
     Replica replica() {
@@ -105,12 +144,14 @@ final class SimulatedNode
     }
 
     void start() {
-        start++;
+        if (isUp()) {
+            crash();
+        }
+        loop = new SimulatedLoop(simulation, this::wasBlocked);
+        lease = QuorumLease.NONE;
         alarmAtNanos = Long.MAX_VALUE;
         diesSoon = false;
-        paused = false;
         isDiskHanging = false;
-        whilePaused.clear();
         ReplicaRecovery recovery = disk.recover();
         state = disk.view().copy();
         tree = new AppliedTree(disk.tree());
@@ -132,6 +173,7 @@ final class SimulatedNode
     }
 
     void crash() {
+        loop.end();
         replica = null;
         state = null;
         tree = null;
@@ -171,8 +213,9 @@ final class SimulatedNode
         isDiskHanging = true;
     }
 
-    /** Cancels a crash that is due soon, and restarts a node whose disk hangs. */
+    /** Ends slow phases, cancels a crash that is due soon, and stops a node whose disk hangs. */
     void spare() {
+        latencies.values().forEach(Latency::heal);
         diesSoon = false;
         if (isDiskHanging) {
             crash();
@@ -180,71 +223,77 @@ final class SimulatedNode
     }
 
     void pause(long nanos) {
-        paused = true;
-        later(nanos, this::resume);
+        loop.pause();
+        loop.later(nanos, this::resume);
     }
 
     void resume() {
-        paused = false;
-        while (!whilePaused.isEmpty() && isUp()) {
-            whilePaused.removeFirst().run();
-        }
+        loop.resume();
     }
 
-    void slowSync(int millis) {
-        slowSyncMillis = millis;
+    /** Each sync of entries takes so long from here on. */
+    void slowSync(long nanos) {
+        latency(Io.BACKGROUND_SYNC).slowDown(nanos, nanos);
+    }
+
+    private void wasBlocked(long nanos) {
+        if (nanos >= DISCONNECT_NANOS) {
+            simulation.network().reconnect(id);
+        }
     }
 
     void receive(int from, Message message) {
-        if (isUp()) {
-            step(new Input.Received(from, message));
-        }
+        step(new Input.Received(from, message));
     }
 
     void submit(long token, Mutation mutation, long deadlineNanos) {
-        if (paused) {
-            whilePaused.addLast(() -> submit(token, mutation, deadlineNanos));
-        } else if (isUp() && !claims.isQuorate()) {
-            simulation.clients().refused(token);
-        } else if (isUp()) {
-            long number = numbers.next();
-            tokens.put(number, token);
-            ClientRequest request = new ClientRequest(number, token, Author.UNKNOWN, mutation);
-            step(new Input.Submitted(List.of(new Submission(request, deadlineNanos))));
+        if (isUp()) {
+            loop.execute(() -> takeCall(token, mutation, deadlineNanos));
         }
+    }
+
+    private void takeCall(long token, Mutation mutation, long deadlineNanos) {
+        if (!claims.isQuorate()) {
+            simulation.clients().refused(token);
+            return;
+        }
+        long number = numbers.next();
+        tokens.put(number, token);
+        ClientRequest request = new ClientRequest(number, token, Author.UNKNOWN, mutation);
+        take(new Input.Submitted(List.of(new Submission(request, deadlineNanos))), now());
     }
 
     void step(Input input) {
-        step(input, simulation.now());
+        if (isUp()) {
+            long arrivedNanos = simulation.now();
+            loop.execute(() -> take(input, arrivedNanos));
+        }
     }
 
-    private void step(Input input, long arrivedNanos) {
-        if (!isUp()) {
-            return;
-        }
-        if (paused) {
-            whilePaused.addLast(() -> step(input, arrivedNanos));
-            return;
-        }
+    private void take(Input input, long arrivedNanos) {
+        Step taken;
         try {
-            Step taken = replica.step(input, simulation.now());
-            claims.stepped(input, arrivedNanos);
-            carryOut(taken);
+            taken = replica.step(input, now());
         } catch (ContradictionException outvoted) {
             rejoin();
+            return;
         }
-        if (isUp() && replica.log().hasUndelivered()) {
-            later(1, () -> step(new Input.Tick()));
-        }
-        if (isUp()) {
-            restUntilDue();
-        }
+        // Of several hangs in a row, a node holds only the last against a message.
+        claims.stepped(input, Math.max(arrivedNanos, loop.blockedAtNanos()));
+        dies = diesSoon;
+        taken.carryOut(this, this);
+        loop.perform(this::finishStep);
+    }
+
+    private void finishStep() {
+        lease = replica.lease();
+        restUntilDue();
     }
 
     /** Sleeps until something happens or comes due, as the loop of a real node does. */
     private void restUntilDue() {
-        long nanos = replica.restNanos(simulation.now());
-        dueAtNanos = nanos == Long.MAX_VALUE ? nanos : simulation.now() + Math.max(1, nanos);
+        long nanos = replica.log().hasUndelivered() ? 0 : replica.restNanos(now());
+        dueAtNanos = nanos == Long.MAX_VALUE ? nanos : now() + Math.max(1, nanos);
         setAlarm();
     }
 
@@ -252,7 +301,7 @@ final class SimulatedNode
         if (dueAtNanos < alarmAtNanos) {
             long at = dueAtNanos;
             alarmAtNanos = at;
-            later(at - simulation.now(), () -> ring(at));
+            loop.later(at - simulation.now(), () -> ring(at));
         }
     }
 
@@ -269,10 +318,10 @@ final class SimulatedNode
     }
 
     private void flushLater() {
-        later(
-                (1 + random.nextInt(600)) * MILLIS,
+        loop.later(
+                random.nextInt(600) * MILLIS + draw(Io.BACKGROUND_SYNC),
                 () -> {
-                    if (!paused && !isDiskHanging) {
+                    if (!isPaused() && !isDiskHanging) {
                         flush();
                     }
                     if (isUp()) {
@@ -288,68 +337,56 @@ final class SimulatedNode
         }
     }
 
-    /** The process dies in the middle of a step; what would follow in it does not happen. */
-    static final class Death extends Exception {
-        private static final long serialVersionUID = 1L;
-    }
-
-    private void carryOut(Step taken) {
-        dies = diesSoon;
-        try {
-            taken.carryOut(this, this);
-        } catch (Death death) {
-            simulation.die(this);
-        }
-    }
-
     @Override
     public void saveBallot(Ballot ballot) {
-        disk.saveBallot(ballot);
+        perform(Io.BLOCKING_SYNC, () -> disk.saveBallot(ballot));
     }
 
     @Override
     public void restartAt(SnapshotMetadata mark) {
-        disk.restartAt(mark);
+        perform(Io.BLOCKING_SYNC, () -> disk.restartAt(mark));
     }
 
     @Override
     public void truncateFrom(long index) {
-        disk.truncateFrom(index);
+        perform(Io.BLOCKING_SYNC, () -> disk.truncateFrom(index));
     }
 
     @Override
-    public void append(Entry entry) throws Death {
+    public void append(Entry entry) {
+        boolean isSynced = entry.mutation() instanceof Mutation.MembersChanged;
+        perform(isSynced ? Io.BLOCKING_SYNC : Io.WRITE, () -> appendNow(entry));
+    }
+
+    private void appendNow(Entry entry) {
         disk.append(entry);
         simulation.oracle().persisted(entry, replica.log().termAt(entry.index() - 1));
         if (isDurableAtOnce()) {
             syncLater(() -> {});
         }
         if (dies && random.nextBoolean()) {
-            throw new Death();
+            simulation.die(this);
         }
     }
 
     @Override
-    public void stored() throws Death {
-        if (dies) {
-            throw new Death();
-        }
-        simulation.oracle().stepped(this);
+    public void stored() {
+        loop.perform(dies ? () -> simulation.die(this) : () -> simulation.oracle().stepped(this));
     }
 
     @Override
     public void send(int to, Message message) {
-        simulation.network().send(id, to, message);
+        loop.perform(() -> simulation.network().send(id, to, message));
     }
 
     @Override
     public void refuse(long requestId, Refusal refusal) {
-        simulation.clients().refused(tokens.get(requestId));
+        loop.perform(() -> simulation.clients().refused(tokens.get(requestId)));
     }
 
     @Override
     public void persist(long ticket) {
-        syncLater(() -> step(new Input.Persisted(ticket)));
+        loop.perform(() -> syncLater(() -> step(new Input.Persisted(ticket))));
     }
 
     @Override
@@ -360,9 +397,8 @@ final class SimulatedNode
     private void syncLater(Runnable done) {
         long index = disk.lastIndex();
         int generation = disk.generation();
-        long delay = (random.nextInt(8) + slowSyncMillis) * MILLIS / 2;
-        later(
-                delay,
+        loop.later(
+                draw(Io.BACKGROUND_SYNC),
                 () -> {
                     if (!isDiskHanging) {
                         disk.synced(index, generation);
@@ -373,6 +409,10 @@ final class SimulatedNode
 
     @Override
     public void deliver(Entry entry, long requestId) {
+        perform(Io.APPLY, () -> apply(entry, requestId));
+    }
+
+    private void apply(Entry entry, long requestId) {
         boolean effective = state.apply(entry);
         tree.apply(entry, effective);
         simulation.oracle().applied(id, entry, effective, checksum());
@@ -385,6 +425,10 @@ final class SimulatedNode
 
     @Override
     public void store(Message.SnapshotChunk chunk) {
+        perform(Io.WRITE, () -> storeNow(chunk));
+    }
+
+    private void storeNow(Message.SnapshotChunk chunk) {
         if (chunk.offset() == 0) {
             incoming = new ByteArrayOutputStream();
         }
@@ -396,25 +440,29 @@ final class SimulatedNode
 
     @Override
     public void takeSnapshot() {
+        loop.perform(this::beginSnapshot);
+    }
+
+    private void beginSnapshot() {
         byte[] taken = state.encode();
         long index = state.index();
         simulation.copies().put(index, tree.flushed());
-        later((5 + random.nextInt(50)) * MILLIS, () -> snapshotTaken(index, taken));
+        loop.later(draw(Io.SNAPSHOT), () -> snapshotTaken(index, taken));
     }
 
     @Override
     public void installSnapshot(SnapshotMetadata mark) {
-        later((5 + random.nextInt(50)) * MILLIS, () -> install(mark));
+        loop.perform(() -> loop.later(draw(Io.SNAPSHOT), () -> install(mark)));
     }
 
     @Override
     public void dropUpTo(SnapshotMetadata mark) {
-        disk.dropUpTo(mark);
+        perform(Io.WRITE, () -> disk.dropUpTo(mark));
     }
 
     @Override
     public void recordTrust() {
-        disk.recordTrust();
+        perform(Io.BLOCKING_SYNC, disk::recordTrust);
     }
 
     /** Whether it has had to take a snapshot for somebody since it started. */
@@ -451,16 +499,12 @@ final class SimulatedNode
         return new byte[] {(byte) Arrays.hashCode(bytes), (byte) bytes.length};
     }
 
-    /** Something that only happens to this start of the node. */
-    private void later(long nanos, Runnable action) {
-        int then = start;
-        simulation.after(
-                nanos,
-                () -> {
-                    if (isUp() && start == then) {
-                        action.run();
-                    }
-                });
+    private void perform(Io io, Runnable effect) {
+        loop.perform(latency(io), effect);
+    }
+
+    private long draw(Io io) {
+        return latency(io).draw();
     }
 
     @Override
@@ -510,6 +554,6 @@ final class SimulatedNode
                 replica.recoveryDoubt().doubt() == Doubt.NONE
                         ? ""
                         : ", doubt " + replica.recoveryDoubt().doubt(),
-                paused ? ", paused" : "");
+                isHanging() ? ", hanging" : "");
     }
 }

@@ -121,6 +121,7 @@ final class Simulation {
             case HEALED -> {}
             case POWER_FAILURE -> disasters.failPower();
             case ROLLBACK -> disasters.rollBack();
+            case SLOW_MAJORITY -> new Liveness(this, random).check();
         }
         settle();
     }
@@ -129,10 +130,7 @@ final class Simulation {
     void calm() {
         calm = true;
         network.calm();
-        for (SimulatedNode node : nodes) {
-            node.slowSync(0);
-            node.spare();
-        }
+        nodes.forEach(SimulatedNode::spare);
     }
 
     /** Heals everything, and checks that the cluster then does all its work within a bound. */
@@ -171,12 +169,12 @@ final class Simulation {
             SimulatedNode node = node(member.id());
             boolean settled =
                     node.isUp()
-                            && !node.isPaused()
+                            && !node.isHanging()
                             && leader.replica().members().contains(member)
                             && node.replica().termState().leader() == leader.id()
                             && node.replica().log().deliveredIndex() == last
                             && node.replica().requestCount() == 0
-                            && node.replica().isQuorate()
+                            && node.claims().isQuorate()
                             && node.replica().recoveryDoubt().doubt() == Doubt.NONE;
             if (!settled) {
                 return false;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("computing")
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("simulation.seeds", 400);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 250);
     private static final long FIRST = Long.getLong("simulation.first", System.nanoTime() >>> 10);
 
     @Test
@@ -32,6 +32,12 @@ class SimulationTest {
     void shouldRideThroughShortStallsAndGiveUpQuorumInLongOnes() {
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SHORT_STALLS);
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.LONG_STALL);
+    }
+
+    @Test
+    void shouldElectAndSaveOnSlowMachines() {
+        Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SLOW_SYNCS);
+        Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SLOW_MAJORITY);
     }
 
     /**

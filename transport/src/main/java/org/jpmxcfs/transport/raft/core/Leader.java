@@ -42,6 +42,7 @@ final class Leader {
     private final TermState termState;
     private final Log log;
     private final RaftSettings settings;
+    private final Timeouts timeouts;
     private final Arbiter arbiter;
     private final SnapshotSender snapshotSender;
 
@@ -50,6 +51,11 @@ final class Leader {
     private long openedAt; // index of the entry that opened this leader's term
     private long heartbeatAtNanos;
     private long committedAtHeartbeat; // index
+
+    // As of the last heartbeat.
+    private long majorityHeardNanos;
+    private int unheardHeartbeats; // since that time has changed
+    private boolean isMuted;
 
     private final Deque<Uncommitted> backlog = new ArrayDeque<>();
     private long backlogBytes;
@@ -68,11 +74,13 @@ final class Leader {
             TermState termState,
             Log log,
             RaftSettings settings,
+            Timeouts timeouts,
             Arbiter arbiter,
             SnapshotSender snapshotSender) {
         this.termState = termState;
         this.log = log;
         this.settings = settings;
+        this.timeouts = timeouts;
         this.arbiter = arbiter;
         this.snapshotSender = snapshotSender;
     }
@@ -88,8 +96,9 @@ final class Leader {
 
     /** Takes over: the new term is opened with an entry of its own (3.6.2, 6.4). */
     void begin(Step step) {
-        termState.lead();
+        termState.lead(step.nowNanos);
         active = true;
+        isMuted = false;
         backlog.clear();
         backlogBytes = 0;
         fastPeers.clear();
@@ -114,7 +123,9 @@ final class Leader {
             return Long.MAX_VALUE;
         }
         long heartbeat = heartbeatAtNanos - nowNanos;
-        return isNoticePending ? Math.min(heartbeat, noticeAtNanos - nowNanos) : heartbeat;
+        return isNoticePending && !isMuted
+                ? Math.min(heartbeat, noticeAtNanos - nowNanos)
+                : heartbeat;
     }
 
     // --- append and commit ----------------------------------------------------------------------
@@ -204,13 +215,22 @@ final class Leader {
         if (now - heartbeatAtNanos >= 0) {
             heartbeatAtNanos = now + RaftSettings.HEARTBEAT_NANOS;
             committedAtHeartbeat = log.committedIndex();
-            if (!hearsMajorityOf(log.membership().members(), now)) {
+            long silentNanos = -log.membership().reachedByMajority(id -> -silentNanos(id, now));
+            if (silentNanos >= timeoutNanos()) {
+                timeouts.suspect(termState.term());
                 termState.loseLeader(Role.FOLLOWER, now);
                 end();
                 return;
             }
-            peers.forEach((id, peer) -> sendHeartbeat(id, peer, step));
-            handOverAsWitness(now);
+            timeouts.observe(silentNanos, RaftSettings.ELECTION_NANOS_MAX, now);
+            muteIfUnheard(silentNanos, now);
+            if (!isMuted) {
+                peers.forEach((id, peer) -> sendHeartbeat(id, peer, step));
+                handOverAsWitness(now);
+            }
+        }
+        if (isMuted) {
+            return;
         }
         boolean isNoticeDue = !isNoticePending || now - noticeAtNanos >= 0;
         if (isNoticeDue) {
@@ -225,6 +245,20 @@ final class Leader {
         if (isTransferring()) {
             continueTransfer(step);
         }
+    }
+
+    /**
+     * Each message renews the lease of its receiver, which may be in a minority. So a leader whose
+     * timeout has grown is muted for the additional time. Late answers of a majority allow two more
+     * heartbeats, of which a follower answers at least one.
+     */
+    private void muteIfUnheard(long silentNanos, long nowNanos) {
+        if (nowNanos - silentNanos != majorityHeardNanos) {
+            majorityHeardNanos = nowNanos - silentNanos;
+            unheardHeartbeats = 0;
+        }
+        unheardHeartbeats++;
+        isMuted = silentNanos >= RaftSettings.ELECTION_NANOS_MAX && unheardHeartbeats > 2;
     }
 
     private void replicateTo(int id, Progress peer, boolean isNoticeDue, Step step) {
@@ -465,9 +499,19 @@ final class Leader {
     }
 
     private boolean hears(int id, long nowNanos) {
+        return silentNanos(id, nowNanos) < timeoutNanos();
+    }
+
+    private long silentNanos(int id, long nowNanos) {
+        if (id == termState.self()) {
+            return 0;
+        }
         Progress peer = peers.get(id);
-        return id == termState.self()
-                || (peer != null && nowNanos - peer.heardNanos < RaftSettings.ELECTION_NANOS_MAX);
+        return peer == null ? Long.MAX_VALUE : nowNanos - peer.heardNanos;
+    }
+
+    private long timeoutNanos() {
+        return timeouts.silenceFactor() * RaftSettings.ELECTION_NANOS_MAX;
     }
 
     /** Whether a peer has all that was committed a heartbeat ago, and can be relied on (4.2.1). */
@@ -513,7 +557,7 @@ final class Leader {
                 && nowNanos - handOverAtNanos >= 0) {
             beginTransfer(nowNanos);
             if (isTransferring()) {
-                handOverAtNanos = nowNanos + HAND_OVER_TIMEOUTS * RaftSettings.ELECTION_NANOS_MAX;
+                handOverAtNanos = nowNanos + HAND_OVER_TIMEOUTS * timeoutNanos();
             }
         }
     }
@@ -537,7 +581,7 @@ final class Leader {
             }
         }
         successorCampaigns = false;
-        transferEndNanos = nowNanos + RaftSettings.ELECTION_NANOS_MAX;
+        transferEndNanos = nowNanos + timeoutNanos();
     }
 
     /** The successor starts an election once it has all entries. Gives up after a timeout. */

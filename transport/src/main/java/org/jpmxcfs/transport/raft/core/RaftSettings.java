@@ -1,7 +1,8 @@
 package org.jpmxcfs.transport.raft.core;
 
 /**
- * Limits of a replica, and its times, which are the same on all nodes.
+ * Limits of a replica, and its times, which are the same on all nodes. {@link Timeouts} lengthens
+ * those of elections on slow machines.
  *
  * @param batchBytesMax entries in one message, in bytes; one entry may be larger
  * @param batchCountMax entries in one message

@@ -18,6 +18,7 @@ public final class Replica {
      */
     private static final long PAUSE_NANOS_MAX = RaftSettings.HEARTBEAT_NANOS * 5 / 4;
 
+    private final Timeouts timeouts = new Timeouts();
     private final TermState termState;
     private final RecoveryDoubt recoveryDoubt;
     private final Log log;
@@ -29,6 +30,7 @@ public final class Replica {
     private final LeaderContact contact;
 
     private boolean hasStepped;
+    private boolean hasSavedBallot; // in the last step
     private long steppedAtNanos;
     private long suspendedNanos; // in all such pauses, which the replica leaves out
 
@@ -50,11 +52,17 @@ public final class Replica {
         log = new Log(recovery, source, settings);
         termState =
                 new TermState(
-                        identity.self(), recoveryDoubt, random, log, recovery.ballot, nowNanos);
+                        identity.self(),
+                        recoveryDoubt,
+                        random,
+                        log,
+                        timeouts,
+                        recovery.ballot,
+                        nowNanos);
         contact = new LeaderContact(identity.self(), nowNanos);
         follower = new Follower(termState, log, recoveryDoubt, contact);
         snapshotSender = new SnapshotSender(termState, log, settings, source);
-        leader = new Leader(termState, log, settings, arbiter, snapshotSender);
+        leader = new Leader(termState, log, settings, timeouts, arbiter, snapshotSender);
         reconfiguration = new Reconfiguration(termState, log, leader);
         submissions = new Submissions(termState, leader, settings);
     }
@@ -65,8 +73,12 @@ public final class Replica {
      * @throws IllegalStateException if an invariant of the protocol is broken: the node must stop
      */
     public Step step(Input input, long nowNanos) {
-        if (hasStepped) {
-            suspendedNanos += Math.max(0, nowNanos - steppedAtNanos - PAUSE_NANOS_MAX);
+        long pauseNanos = hasStepped ? nowNanos - steppedAtNanos : 0;
+        if (pauseNanos > PAUSE_NANOS_MAX) {
+            suspendedNanos += pauseNanos - PAUSE_NANOS_MAX;
+            if (hasSavedBallot) {
+                termState.ballotSynced(pauseNanos);
+            }
         }
         hasStepped = true;
         steppedAtNanos = nowNanos;
@@ -89,6 +101,7 @@ public final class Replica {
                 lead(step);
             }
         }
+        termState.repeatRequests(step);
         reconfiguration.advance(step);
         submissions.expire(nowNanos, step);
         submissions.send(step);
@@ -104,6 +117,7 @@ public final class Replica {
         if (leader.isEstablished()) {
             contact.leads(log.membership());
         }
+        hasSavedBallot = step.ballot != null;
         return step;
     }
 
@@ -200,6 +214,9 @@ public final class Replica {
     }
 
     private void receive(int from, Message message, Step step) {
+        if (!(message instanceof Message.VoteRequest || message instanceof Message.VoteReply)) {
+            timeouts.received(message.term(), step.nowNanos);
+        }
         if (message instanceof Message.Append append) {
             follower.append(from, append, step);
         } else if (message instanceof Message.Heartbeat heartbeat) {
@@ -219,7 +236,7 @@ public final class Replica {
             boolean isFromLeader = message.term() == termState.term() && from == termState.leader();
             if (isFromLeader
                     && log.membership().isVoter(termState.self())
-                    && termState.beginOrdered(step)) {
+                    && termState.beginElection(true, step)) {
                 lead(step);
             }
         } else if (message instanceof Message.VoteReply reply) {

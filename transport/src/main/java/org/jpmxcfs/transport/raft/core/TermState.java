@@ -1,7 +1,9 @@
 package org.jpmxcfs.transport.raft.core;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.model.Member;
@@ -11,35 +13,48 @@ import org.jpmxcfs.transport.raft.wire.Message;
 /**
  * The state of this replica in its term: vote, role, known leader, and elections, each with a
  * pre-vote (3.4, 3.6.1, 9.6).
+ *
+ * <p>A vote is synced before it is sent, which can take seconds. So a candidate collects votes
+ * until its term has a leader or ends, also during its next pre-vote.
  */
 public final class TermState {
     private final int self;
     private final RecoveryDoubt recoveryDoubt;
     private final RandomGenerator random;
     private final Log log;
+    private final Timeouts timeouts;
     private Ballot ballot;
     private Role role = Role.FOLLOWER;
     private int leader; // 0 when unknown; self exactly when role is LEADER
-    private long leaderHeardNanos; // void without a leader
+    private long leaderHeardNanos;
     private long electionAtNanos;
     private long leaderTimeoutNanos; // when a silent leader is forgotten
+    private long undisturbedUntilNanos; // the leader, or an election, is given time until then
 
-    // Of the election under way.
-    private final Map<Integer, Boolean> votes = new HashMap<>(); // node id to whether doubtful
+    // Node id to whether it is doubtful. There are votes only while this node is a candidate of
+    // the present term.
+    private final Map<Integer, Boolean> votes = new HashMap<>();
+    private final Map<Integer, Boolean> preVotes = new HashMap<>();
+    private long openedNanos; // when this node became a candidate
+    private long requestedNanos; // when it last asked for votes
+    private final Set<Integer> deferredTo = new HashSet<>(); // since the last leader or term
 
     TermState(
             int self,
             RecoveryDoubt recoveryDoubt,
             RandomGenerator random,
             Log log,
+            Timeouts timeouts,
             Ballot ballot,
             long nowNanos) {
         this.self = self;
         this.recoveryDoubt = recoveryDoubt;
         this.random = random;
         this.log = log;
+        this.timeouts = timeouts;
         this.ballot = ballot;
-        resetElectionTimer(nowNanos);
+        this.undisturbedUntilNanos = nowNanos;
+        resetElectionTimer(1, nowNanos);
         Membership members = log.membership();
         boolean isOnlyVoter = members.isVoter(self) && members.voterCount() == 1;
         if (isOnlyVoter && !recoveryDoubt.isDoubtful()) {
@@ -75,8 +90,11 @@ public final class TermState {
      * a vote (4.2.3).
      */
     private boolean hearsLeader(long nowNanos) {
-        return isLeader()
-                || (leader != 0 && nowNanos - leaderHeardNanos < RaftSettings.ELECTION_NANOS_MIN);
+        return isLeader() || (leader != 0 && isUndisturbed(nowNanos));
+    }
+
+    private boolean isUndisturbed(long nowNanos) {
+        return nowNanos - undisturbedUntilNanos < 0;
     }
 
     boolean isElectionDue(long nowNanos) {
@@ -86,12 +104,16 @@ public final class TermState {
     /** Time until the next timeout of a replica that does not lead. */
     long restNanos(long nowNanos) {
         long election = electionAtNanos - nowNanos;
+        if (!votes.isEmpty()) {
+            return Math.min(election, requestedNanos + RaftSettings.RETRY_NANOS - nowNanos);
+        }
         return leader == 0 ? election : Math.min(election, leaderTimeoutNanos - nowNanos);
     }
 
     void forgetSilentLeader(long nowNanos) {
         if (role == Role.FOLLOWER && leader != 0 && nowNanos - leaderTimeoutNanos >= 0) {
             leader = 0;
+            timeouts.suspect(term());
         }
     }
 
@@ -99,34 +121,58 @@ public final class TermState {
      * Sets the next election to a random time, spread over a full width (3.4). A witness leaves the
      * nodes time to be elected before.
      */
-    void resetElectionTimer(long nowNanos) {
-        long width = RaftSettings.ELECTION_NANOS_MAX - RaftSettings.ELECTION_NANOS_MIN;
-        long earliest = nowNanos + RaftSettings.ELECTION_NANOS_MIN;
+    private void resetElectionTimer(int factor, long nowNanos) {
+        long width = factor * (RaftSettings.ELECTION_NANOS_MAX - RaftSettings.ELECTION_NANOS_MIN);
+        long earliest = nowNanos + factor * RaftSettings.ELECTION_NANOS_MIN;
         electionAtNanos =
                 earliest + random.nextLong(width) + (log.membership().isWitness(self) ? width : 0);
     }
 
-    /**
-     * Delays an election while another node is about to be a candidate, because two would split the
-     * votes. Of several pre-candidates the one with the lowest id continues.
-     */
-    private void postponeElection(int candidate, long nowNanos) {
-        boolean first = Integer.compareUnsigned(candidate, self) < 0;
-        if (role == Role.FOLLOWER || (role == Role.PRE_CANDIDATE && first)) {
-            role = Role.FOLLOWER;
-            resetElectionTimer(nowNanos);
+    /** Gives the leader, or the election in which this node has voted, time to be heard. */
+    private void awaitLeader(int factor, long nowNanos) {
+        undisturbedUntilNanos = nowNanos + factor * RaftSettings.ELECTION_NANOS_MIN;
+        resetElectionTimer(factor, nowNanos);
+    }
+
+    /** The last step has saved a ballot, which held this node up for so long. */
+    void ballotSynced(long syncNanos) {
+        if (leader == 0) {
+            long allowanceNanos = timeouts.syncAllowanceNanos(syncNanos);
+            undisturbedUntilNanos += allowanceNanos;
+            electionAtNanos += allowanceNanos;
         }
     }
 
-    /** Enters a term without a known leader, if it is later than the present one. */
+    /**
+     * Delays an election while another node is about to be a candidate, because two would split the
+     * votes. Of several pre-candidates the one with the lowest id continues. Each gets one chance:
+     * it may not hear the answers.
+     */
+    private void postponeElection(int candidate, long nowNanos) {
+        boolean first = Integer.compareUnsigned(candidate, self) < 0;
+        boolean defers = role == Role.FOLLOWER || (role == Role.PRE_CANDIDATE && first);
+        if (defers && deferredTo.add(candidate)) {
+            role = Role.FOLLOWER;
+            resetElectionTimer(timeouts.electionFactor(), nowNanos);
+        }
+    }
+
+    /**
+     * Enters a term without a known leader, if it is later than the present one. The term is stored
+     * only with the vote, before this node promises anything in it: a sync can take seconds.
+     */
     void enterIfNewer(long term, Step step) {
         if (term <= ballot.term()) {
             return;
         }
         recoveryDoubt.enterTerm();
-        saveBallot(new Ballot(term, 0), step);
+        timeouts.termEntered();
+        ballot = new Ballot(term, 0);
         role = Role.FOLLOWER;
         leader = 0;
+        undisturbedUntilNanos = step.nowNanos;
+        votes.clear();
+        deferredTo.clear();
     }
 
     private void voteFor(int candidate, Step step) {
@@ -137,8 +183,8 @@ public final class TermState {
                 ballot.votedFor());
         if (ballot.votedFor() == 0) {
             saveBallot(new Ballot(ballot.term(), candidate), step);
+            awaitLeader(timeouts.electionFactor(), step.nowNanos);
         }
-        resetElectionTimer(step.nowNanos);
     }
 
     /**
@@ -152,29 +198,40 @@ public final class TermState {
         if (ballot.votedFor() == 0) {
             saveBallot(new Ballot(ballot.term(), newLeader), step);
         }
-        role = Role.FOLLOWER;
-        leader = newLeader;
+        long silentNanos = step.nowNanos - leaderHeardNanos;
+        timeouts.observe(silentNanos, RaftSettings.ELECTION_NANOS_MIN, step.nowNanos);
+        setLeader(newLeader, Role.FOLLOWER);
         leaderHeardNanos = step.nowNanos;
-        resetElectionTimer(step.nowNanos);
+        awaitLeader(timeouts.silenceFactor(), step.nowNanos);
         leaderTimeoutNanos = electionAtNanos;
     }
 
     /** Opens the next term as a candidate, with its own vote. */
     private void openTerm(Step step) {
-        recoveryDoubt.enterTerm();
-        saveBallot(new Ballot(ballot.term() + 1, self), step);
-        loseLeader(Role.CANDIDATE, step.nowNanos);
+        enterIfNewer(term() + 1, step);
+        voteFor(self, step);
+        role = Role.CANDIDATE;
+        votes.put(self, recoveryDoubt.isDoubtful());
+        openedNanos = step.nowNanos;
     }
 
-    void lead() {
-        role = Role.LEADER;
-        leader = self;
+    void lead(long nowNanos) {
+        timeouts.elected(nowNanos - openedNanos, nowNanos);
+        setLeader(self, Role.LEADER);
+    }
+
+    private void setLeader(int newLeader, Role next) {
+        role = next;
+        leader = newLeader;
+        timeouts.leaderFound();
+        votes.clear();
+        deferredTo.clear();
     }
 
     void loseLeader(Role next, long nowNanos) {
         role = next;
         leader = 0;
-        resetElectionTimer(nowNanos);
+        resetElectionTimer(1, nowNanos);
     }
 
     private void saveBallot(Ballot newBallot, Step step) {
@@ -192,42 +249,46 @@ public final class TermState {
      */
     boolean beginPreVote(Step step) {
         loseLeader(Role.PRE_CANDIDATE, step.nowNanos);
-        return requestVotes(term() + 1, true, false, step);
+        preVotes.clear();
+        preVotes.put(self, recoveryDoubt.isDoubtful());
+        request(term() + 1, true, false, step);
+        return isWon(preVotes) && beginElection(false, step);
     }
 
-    /** Starts an election without a pre-vote, because the leader ordered it (3.10). */
-    boolean beginOrdered(Step step) {
+    /**
+     * Starts an election, and returns whether this node is elected already.
+     *
+     * @param ordered whether the leader ordered it, so that there was no pre-vote (3.10)
+     */
+    boolean beginElection(boolean ordered, Step step) {
         openTerm(step);
-        return requestVotes(term(), false, true, step);
+        requestedNanos = step.nowNanos;
+        request(term(), false, ordered, step);
+        return isWon(votes);
     }
 
-    private boolean requestVotes(long term, boolean preVote, boolean ordered, Step step) {
-        votes.clear();
-        votes.put(self, recoveryDoubt.isDoubtful());
+    /** Asks again for missing votes: the connections of a node close if it syncs for long. */
+    void repeatRequests(Step step) {
+        if (!votes.isEmpty() && step.nowNanos - requestedNanos >= RaftSettings.RETRY_NANOS) {
+            requestedNanos = step.nowNanos;
+            request(term(), false, false, step);
+        }
+    }
+
+    private void request(long term, boolean preVote, boolean ordered, Step step) {
         Message request =
                 new Message.VoteRequest(term, log.lastIndex(), log.lastTerm(), preVote, ordered);
         for (Member member : log.membership().members()) {
-            if (member.voter() && member.id() != self) {
+            if (member.voter() && !(preVote ? preVotes : votes).containsKey(member.id())) {
                 step.send(member.id(), request);
             }
         }
-        return concludeRound(step);
-    }
-
-    /** Returns whether this node is elected; a won pre-vote starts the election. */
-    private boolean concludeRound(Step step) {
-        if (!isWon()) {
-            return false;
-        }
-        if (role == Role.CANDIDATE) {
-            return true;
-        }
-        openTerm(step);
-        return requestVotes(term(), false, false, step);
     }
 
     void voteRequested(int from, Message.VoteRequest request, Step step) {
-        boolean isIgnored = hearsLeader(step.nowNanos) && !request.ordered();
+        boolean isIgnored =
+                (hearsLeader(step.nowNanos) && !request.ordered())
+                        || (request.preVote() && isUndisturbed(step.nowNanos));
         if (!isIgnored && !request.preVote()) {
             enterIfNewer(request.term(), step);
         }
@@ -255,17 +316,17 @@ public final class TermState {
      * @return whether this node is elected
      */
     boolean voteReceived(int from, Message.VoteReply reply, Step step) {
-        boolean preVote = role == Role.PRE_CANDIDATE;
-        long requestedTerm = term() + (preVote ? 1 : 0);
-        boolean isVoting = preVote || role == Role.CANDIDATE;
-        if (!isVoting
-                || !reply.granted()
-                || reply.preVote() != preVote
-                || reply.term() != requestedTerm) {
+        boolean isAwaited = reply.preVote() ? role == Role.PRE_CANDIDATE : !votes.isEmpty();
+        long requestedTerm = term() + (reply.preVote() ? 1 : 0);
+        if (!isAwaited || !reply.granted() || reply.term() != requestedTerm) {
             return false;
         }
+        if (reply.preVote()) {
+            preVotes.put(from, reply.doubtful());
+            return isWon(preVotes) && beginElection(false, step);
+        }
         votes.put(from, reply.doubtful());
-        return concludeRound(step);
+        return isWon(votes);
     }
 
     private boolean mayVoteFor(int from, Message.VoteRequest request) {
@@ -284,10 +345,10 @@ public final class TermState {
      * Whether the votes are a majority without doubtful ones, or those of all voters: see {@link
      * RecoveryDoubt}.
      */
-    private boolean isWon() {
+    private boolean isWon(Map<Integer, Boolean> given) {
         int reliable = 0;
         int all = 0;
-        for (Map.Entry<Integer, Boolean> vote : votes.entrySet()) {
+        for (Map.Entry<Integer, Boolean> vote : given.entrySet()) {
             if (log.membership().isVoter(vote.getKey())) {
                 all++;
                 reliable += vote.getValue() ? 0 : 1;

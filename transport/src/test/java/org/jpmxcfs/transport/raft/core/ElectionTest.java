@@ -185,7 +185,8 @@ class ElectionTest {
         node.receive(2, new Message.VoteReply(7, true, false, false));
 
         assertEquals(Role.FOLLOWER, node.role());
-        assertEquals(new Ballot(7, 0), node.ballot);
+        assertEquals(7, node.term());
+        assertEquals(new Ballot(2, 0), node.ballot, "a term is synced only with a vote");
     }
 
     @Test

@@ -40,6 +40,7 @@ class SnapshotSenderTest {
                             new RecoveryDoubt(1, Doubt.NONE, 0),
                             new SplittableRandom(1),
                             log,
+                            new Timeouts(),
                             Ballot.NONE,
                             0),
                     log,

@@ -1,0 +1,125 @@
+package org.jpmxcfs.transport.raft.core;
+
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.TIMEOUT_NANOS;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.ELECTION_NANOS_MAX;
+import static org.jpmxcfs.transport.raft.core.RaftSettings.HEARTBEAT_NANOS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.jpmxcfs.transport.raft.wire.Message;
+import org.junit.jupiter.api.Test;
+
+/** How the timeouts of a replica adapt to slow disks and links. */
+class TimeoutsTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private final DrivenReplica node = new DrivenReplica(List.of(voter(1), voter(2), voter(3)), 1);
+
+    @Test
+    void shouldBeElectedByAVoteThatComesDuringItsNextPreVote() {
+        standForElection();
+        node.pass(SECOND);
+        assertEquals(Role.PRE_CANDIDATE, node.role());
+        assertTrue(
+                node.sent(2, Message.VoteRequest.class).stream().anyMatch(r -> !r.preVote()),
+                "the vote may have been lost");
+
+        grant(false, 2);
+
+        assertEquals(Role.LEADER, node.role());
+    }
+
+    @Test
+    void shouldNotBeElectedByALateVoteOnceItsTermHasHadALeader() {
+        standForElection();
+        node.receive(3, new Message.Heartbeat(2, 0, 2, 0));
+        node.pass(SECOND);
+
+        grant(false, 2);
+
+        assertEquals(Role.PRE_CANDIDATE, node.role());
+    }
+
+    @Test
+    void shouldLeaveAnElectionTwiceTheTimeOfItsOwnSync() {
+        standForElection();
+        node.now += SECOND;
+
+        node.pass(2 * SECOND);
+        node.receive(3, new Message.VoteRequest(3, 1, 1, true, false));
+
+        assertEquals(Role.CANDIDATE, node.role());
+        assertFalse(node.sentOne(3, Message.VoteReply.class).granted());
+    }
+
+    @Test
+    void shouldWaitTwiceAsLongAfterEachTermWithoutALeader() {
+        for (int factor : List.of(1, 2, 4, 8, 16, 16)) {
+            standForElection();
+            assertEquals(factor * TIMEOUT_NANOS, timeToPreVote());
+        }
+    }
+
+    @Test
+    void shouldWaitLongerForALeaderThatProvesAliveUntilItIsPunctualAgain() {
+        hearLeader(2, 1);
+        assertEquals(TIMEOUT_NANOS, timeToPreVote());
+        hearLeader(2, 1);
+        assertEquals(2 * TIMEOUT_NANOS, timeToPreVote());
+
+        for (long end = node.now + 21 * SECOND; node.now < end; ) {
+            node.pass(HEARTBEAT_NANOS);
+            hearLeader(2, 1);
+        }
+
+        assertEquals(TIMEOUT_NANOS, timeToPreVote());
+    }
+
+    @Test
+    void shouldNotWaitLongerBecauseLeadersDie() {
+        for (int term = 2; term < 6; term++) {
+            hearLeader(2 + term % 2, term);
+            assertEquals(TIMEOUT_NANOS, timeToPreVote());
+        }
+    }
+
+    @Test
+    void shouldRenewNoLeaseWhileItWaitsLongerForItsMajority() {
+        standForElection();
+        node.pass(SECOND);
+        grant(false, 2);
+        node.pass(ELECTION_NANOS_MAX + HEARTBEAT_NANOS);
+
+        node.pass(SECOND);
+        assertEquals(Role.LEADER, node.role());
+        assertEquals(List.of(), node.sent(3, Message.class));
+
+        node.acknowledgedBy(2).pass(HEARTBEAT_NANOS);
+        assertFalse(node.sent(3, Message.Heartbeat.class).isEmpty());
+    }
+
+    private void standForElection() {
+        timeToPreVote();
+        grant(true, node.term() + 1);
+        assertEquals(Role.CANDIDATE, node.role());
+    }
+
+    private void grant(boolean isPreVote, long term) {
+        node.receive(2, new Message.VoteReply(term, isPreVote, true, false));
+    }
+
+    private void hearLeader(int leader, long term) {
+        node.receive(leader, new Message.Heartbeat(term, 0, 1, 0));
+    }
+
+    private long timeToPreVote() {
+        long start = node.now;
+        while (node.role() != Role.PRE_CANDIDATE) {
+            node.pass(SECOND / 100);
+        }
+        return node.now - start;
+    }
+}
