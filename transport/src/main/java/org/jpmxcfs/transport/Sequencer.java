@@ -41,9 +41,17 @@ public interface Sequencer extends AutoCloseable {
         return true;
     }
 
+    /** Whether this node has quorum, and knows that its state is more than a second behind. */
+    default boolean isBehind() {
+        return false;
+    }
+
+    /** Lets a reader wait while {@link #isBehind}, for 10 s at most. */
+    default void awaitCurrent() {}
+
     /**
-     * Sets the listener that runs whenever {@link #isQuorate} has changed. It runs in the thread
-     * that changed it, and must not block.
+     * Sets the listener that runs whenever {@link #isQuorate} has changed, and each second while
+     * {@link #isBehind}. It runs in the thread that noticed it, and must not block.
      */
     default void onQuorumChange(Runnable listener) {
         // Quorum never changes on a single node.

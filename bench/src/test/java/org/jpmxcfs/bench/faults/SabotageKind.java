@@ -265,6 +265,42 @@ enum SabotageKind {
             ClusterScenario.SLOW_MAJORITY,
             20),
 
+    MOVE_ANSWERED_AT_ONCE(
+            "a move is answered before its target has applied it",
+            "own rule",
+            "transport.raft.core.Receipts",
+            "waitedNanos >= RaftSettings.RECEIPT_NANOS_MAX",
+            "waitedNanos >= 0",
+            ClusterScenario.RANDOM,
+            5),
+
+    MOVE_OUTWAITS_NO_LEASE(
+            "a move is answered while its silent target still has quorum",
+            "own rule",
+            "transport.raft.core.Receipts",
+            "RaftSettings.RECEIPT_NANOS_MAX",
+            "RaftSettings.LEASE_NANOS / 2",
+            ClusterScenario.SILENT_TARGET,
+            5),
+
+    OLD_TREE_SERVED(
+            "a member serves reads though it knows that it is behind",
+            "own rule",
+            "transport.raft.core.LeaderContact",
+            "unapplied.isEmpty() && !hasPaused",
+            "!hasPaused",
+            ClusterScenario.LAGGING_MEMBER,
+            5),
+
+    READS_WAIT_FOR_A_LEADER(
+            "reads wait on a healthy member because its leader is silent",
+            "own rule",
+            "transport.raft.core.LeaderContact",
+            "unapplied.isEmpty() && !hasPaused",
+            "false",
+            ClusterScenario.PARTIAL_PARTITION,
+            1),
+
     LINK_MEANS_ONLINE(
             "a member counts as online because it has a link",
             "own rule",

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -21,6 +22,8 @@ import org.jpmxcfs.transport.seeds.Violation;
  *   <li>It is not quorate once it has heard no leader for 10 s, also while it is paused. A leader
  *       hears itself as long as it hears a majority.
  *   <li>It is not quorate while it lacks an entry that a leader said 10 s ago is committed.
+ *   <li>While it is quorate, its reads wait if it has hung for a second, or lacks an entry that a
+ *       leader said a second ago is committed. They do not wait if it is healthy and lacks nothing.
  *   <li>It counts a member as online only while that can take changes, apart from the time that the
  *       news takes, or is unreachable for less than 10 s.
  *   <li>While only short stalls happen, it stays quorate and counts all members as online.
@@ -37,6 +40,11 @@ final class Claims {
     /** A node cannot tell a message that has waited for it no longer from a new one. */
     private static final long UNNOTICED_NANOS_MAX = 600_000_000;
 
+    private static final long BEHIND_NANOS_MAX = 1_000_000_000;
+
+    /** A message that arrives so long after a commit, and does not know of it, was delayed. */
+    private static final long DELAYED_NANOS = 900_000_000;
+
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private record Notice(long committedIndex, long atNanos) {}
@@ -49,6 +57,9 @@ final class Claims {
     private final Map<Integer, Long> heardNanos = new HashMap<>(); // by sender
     private long leaderHeardNanos = NEVER;
     private long requiredIndex; // by the newest notice that is older
+    private long toldIndex; // the highest of all notices
+    private long steppedNanos = NEVER;
+    private long hungNanos = NEVER; // the last step after a longer time without one
     private long ledTerm;
     private long electedNanos;
     private long quorateNanos = NEVER; // the last look at which it took changes
@@ -72,12 +83,17 @@ final class Claims {
         long now = node.now();
         long heard = now - arrivedNanos > UNNOTICED_NANOS_MAX ? arrivedNanos : now;
         long term = node.replica().termState().term();
+        if (steppedNanos != NEVER && now - steppedNanos > UNNOTICED_NANOS_MAX / 2) {
+            hungNanos = now;
+        }
+        steppedNanos = now;
         if (input instanceof Input.Received received) {
             heardNanos.put(received.from(), heard);
             OptionalLong committed = committedByLeader(received.message());
             if (committed.isPresent() && received.message().term() == term) {
                 leaderHeardNanos = Math.max(leaderHeardNanos, heard);
                 notices.addLast(new Notice(committed.getAsLong(), heard));
+                toldIndex = Math.max(toldIndex, committed.getAsLong());
             }
         }
         if (node.replica().termState().role() == Role.LEADER) {
@@ -140,6 +156,57 @@ final class Claims {
                 node.id(),
                 node.state().index(),
                 requiredIndex);
+    }
+
+    /** Whether this start of the node has not ended. */
+    boolean isRunning() {
+        return node.isUp() && node.claims() == this;
+    }
+
+    boolean hasHungSince(long nanos) {
+        return node.isHanging() || hungNanos >= nanos;
+    }
+
+    /** Whether its lease rests on a message that came long after a commit, and is older. */
+    boolean wasMisledAfter(long committedNanos, long index) {
+        long lateNanos = committedNanos + DELAYED_NANOS;
+        return node.replica().termState().term() == ledTerm
+                ? leaderHeardNanos > lateNanos
+                : notices.stream()
+                        .anyMatch(n -> n.atNanos() > lateNanos && n.committedIndex() < index);
+    }
+
+    void checkReads() {
+        if (!isQuorate() || voters().equals(List.of(node.id()))) {
+            return;
+        }
+        long now = simulation.now();
+        long index = node.state().index();
+        if (node.readLease().holdsAt(now)) {
+            Violation.unless(
+                    now - steppedNanos <= BEHIND_NANOS_MAX && !lacksSince(now - BEHIND_NANOS_MAX),
+                    "reads: node %d serves entry %d, though it knows that it is behind",
+                    node.id(),
+                    index);
+        } else {
+            Violation.unless(
+                    index < toldIndex || hasHungSince(now - SILENCE_NANOS_MAX),
+                    "reads: they wait on node %d, which is healthy",
+                    node.id());
+        }
+    }
+
+    /** Whether each notice since an earlier time names an entry that it has not applied. */
+    private boolean lacksSince(long nanos) {
+        for (Iterator<Notice> newest = notices.descendingIterator(); newest.hasNext(); ) {
+            Notice notice = newest.next();
+            if (notice.committedIndex() <= node.state().index()) {
+                return false;
+            } else if (notice.atNanos() < nanos) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Learns of links and reports, and checks who is online; after all have checked quorum. */

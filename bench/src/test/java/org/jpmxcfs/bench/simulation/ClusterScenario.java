@@ -67,6 +67,9 @@ public enum ClusterScenario implements LongConsumer {
     /** The thread of a member hangs, as on its disk, while the others go on. */
     HANGING_MEMBER(ClusterScenario::hangOneAfterAnother),
 
+    /** Guests are moved, some to a member that is cut off. */
+    SILENT_TARGET(ClusterScenario::moveToCutOff),
+
     /** Networks and disks stall for up to 5 s. */
     SHORT_STALLS(Outages::playShort),
 
@@ -332,6 +335,14 @@ public enum ClusterScenario implements LongConsumer {
             run.runFor(12 * SECONDS); // it awakes, and reads what was sent long ago
             run.settle();
         }
+    }
+
+    private static void moveToCutOff(long seed) {
+        Simulation run = Simulation.settled(seed, Plan.calm(3));
+        run.connectOnly(run.leader(), others(run, run.leader()).get(0));
+        run.submitMany(100);
+        run.runFor(12 * SECONDS);
+        run.settle();
     }
 
     private static void joinSlowly(long seed) {

@@ -69,6 +69,7 @@ final class SimulatedNode
     private SimulatedLoop loop; // of the newest start
     private Claims claims; // likewise
     private QuorumLease lease; // as of the last step that is carried out
+    private QuorumLease readLease; // likewise
     private RequestNumbers numbers;
     private AppliedState state;
     private AppliedTree tree;
@@ -117,6 +118,10 @@ final class SimulatedNode
         return lease;
     }
 
+    QuorumLease readLease() {
+        return readLease;
+    }
+
     /** The time for its replica. */
     long now() {
         return loop.now();
@@ -149,6 +154,7 @@ final class SimulatedNode
         }
         loop = new SimulatedLoop(simulation, this::wasBlocked);
         lease = QuorumLease.NONE;
+        readLease = QuorumLease.UNLIMITED;
         alarmAtNanos = Long.MAX_VALUE;
         diesSoon = false;
         isDiskHanging = false;
@@ -271,6 +277,7 @@ final class SimulatedNode
     }
 
     private void take(Input input, long arrivedNanos) {
+        simulation.moves().beforeStep(this);
         Step taken;
         try {
             taken = replica.step(input, now());
@@ -287,6 +294,7 @@ final class SimulatedNode
 
     private void finishStep() {
         lease = replica.lease();
+        readLease = replica.readLease();
         restUntilDue();
     }
 
@@ -420,7 +428,13 @@ final class SimulatedNode
             long token = tokens.get(requestId);
             simulation.oracle().acknowledged(entry, token);
             simulation.clients().acknowledged(token);
+            simulation.moves().applied(this, entry);
         }
+    }
+
+    @Override
+    public void release(long waitId) {
+        loop.perform(() -> simulation.moves().answered(waitId));
     }
 
     @Override

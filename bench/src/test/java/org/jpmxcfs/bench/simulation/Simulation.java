@@ -39,6 +39,7 @@ final class Simulation {
     private final Plan plan;
     private final SimulatedNetwork network;
     private final Clients clients;
+    private final Moves moves;
     private final Map<Long, FakeStore> copies = new HashMap<>(); // by the last entry in them
     private List<Member> wanted = new ArrayList<>();
     private long now;
@@ -51,6 +52,7 @@ final class Simulation {
         this.plan = plan;
         this.network = new SimulatedNetwork(this, random, plan);
         this.clients = new Clients(this, random);
+        this.moves = new Moves(this, random);
         for (int id = 1; id <= plan.nodeCount(); id++) {
             wanted.add(member(id));
         }
@@ -70,7 +72,9 @@ final class Simulation {
         List<Claims> running =
                 nodes.stream().filter(SimulatedNode::isUp).map(SimulatedNode::claims).toList();
         running.forEach(Claims::checkQuorum);
+        running.forEach(Claims::checkReads);
         running.forEach(Claims::checkOnline);
+        moves.checkWaits();
         after(Claims.LOOK_NANOS, this::checkClaims);
     }
 
@@ -291,6 +295,10 @@ final class Simulation {
 
     Clients clients() {
         return clients;
+    }
+
+    Moves moves() {
+        return moves;
     }
 
     /** Copies of the tree for others: whoever makes one as of an entry, it is the same. */

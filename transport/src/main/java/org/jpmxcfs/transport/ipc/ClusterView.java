@@ -15,6 +15,9 @@ public interface ClusterView {
      */
     record Guests(long[] ids, long[] states) {}
 
+    /** Precedes a read of the tree. Unlike the other methods, it waits if this node is behind. */
+    default void awaitCurrent() {}
+
     byte[] versionText();
 
     byte[] membersText();

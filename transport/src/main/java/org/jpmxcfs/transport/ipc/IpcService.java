@@ -4,6 +4,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Author;
@@ -25,6 +26,7 @@ public final class IpcService {
     private static final int LOG = 7;
     private static final int PROPERTY = 11;
     private static final int PROPERTIES = 13;
+    private static final Set<Integer> TREE_READS = Set.of(1, 3, 6, PROPERTY, 12, PROPERTIES);
     private static final int PRIORITY_MAX = 7;
     private static final int LOG_COUNT_DEFAULT = 50;
     private static final int LOG_RESERVED_BYTES = 12;
@@ -79,6 +81,9 @@ public final class IpcService {
 
     private IpcResponse answer(Client client, int number, RequestReader in)
             throws MalformedException {
+        if (TREE_READS.contains(number)) {
+            view.awaitCurrent();
+        }
         return switch (number) {
             case 1 ->
                     text(

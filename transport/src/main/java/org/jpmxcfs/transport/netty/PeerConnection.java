@@ -344,6 +344,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return Tls.knowsProbes(tls());
     }
 
+    /** Whether the version of the peer answers a {@link Message.AppliedQuery}. */
+    boolean knowsReceipts() {
+        return Tls.knowsReceipts(tls());
+    }
+
     void markAsProbe() {
         isProbe = true;
     }
@@ -366,6 +371,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 || message instanceof Message.VoteRequest
                 || message instanceof Message.VoteReply
                 || message instanceof Message.SnapshotReply
+                || message instanceof Message.AppliedQuery
+                || message instanceof Message.AppliedReply
                 || message instanceof Message.CampaignNow;
     }
 

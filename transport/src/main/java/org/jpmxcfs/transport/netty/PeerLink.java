@@ -47,6 +47,7 @@ final class PeerLink {
     private List<PeerPath> paths = List.of(); // in the order of priority
     private PeerPath valuePath; // has all published values; null while no path is open
     private boolean isSinglePath; // the peer closes one connection when it accepts another
+    private boolean knowsReceipts; // as of its newest connection
     private boolean hasIncarnation;
     private long incarnation; // random number of the newest start
     private long roundTripNanos;
@@ -153,6 +154,7 @@ final class PeerLink {
         hasIncarnation = true;
         incarnation = newest;
         isSinglePath = !fresh.knowsPaths();
+        knowsReceipts = fresh.knowsReceipts();
         if (isRestarted) {
             path.detach(fresh); // so that the listener learns of the interruption
             paths.forEach(PeerPath::endOpen);
@@ -183,6 +185,12 @@ final class PeerLink {
 
     /** Sends a message. Without an open connection, or if too much waits there, it is lost. */
     void send(Message message) {
+        if (message instanceof Message.AppliedQuery query && !knowsReceipts) {
+            // An older version would close the connection. Nobody waits for it, as before.
+            Message reply = new Message.AppliedReply(query.term(), query.index());
+            links.loop.execute(() -> links.listener.received(member.id(), reply));
+            return;
+        }
         PeerConnection chosen = firstAnswering();
         if (chosen == null) {
             return;

@@ -11,6 +11,7 @@ import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Guest;
 import org.jpmxcfs.materializer.views.LogLine;
+import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.ipc.ClusterView;
 
 /**
@@ -18,8 +19,17 @@ import org.jpmxcfs.transport.ipc.ClusterView;
  *
  * @param log gives at most so many lines, the newest first
  */
-record IpcView(Supplier<Tree> trees, IntFunction<List<LogLine>> log, VirtualFiles files)
+record IpcView(
+        Supplier<Tree> trees,
+        IntFunction<List<LogLine>> log,
+        VirtualFiles files,
+        Sequencer sequencer)
         implements ClusterView {
+    @Override
+    public void awaitCurrent() {
+        sequencer.awaitCurrent();
+    }
+
     @Override
     public byte[] versionText() {
         return files.find(".version").content();

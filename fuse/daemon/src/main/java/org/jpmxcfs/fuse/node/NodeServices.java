@@ -207,7 +207,8 @@ final class NodeServices extends NodePart {
         VirtualFiles files = computedFiles();
         ToolsServer server = started(new ToolsServer(engine.entries()));
         tools = Optional.of(server);
-        IpcView view = new IpcView(storage::tree, engine::newestLogLines, files);
+        IpcView view =
+                new IpcView(storage::tree, engine::newestLogLines, files, engine.sequencer());
         config.services()
                 .ipcService()
                 .ifPresent(

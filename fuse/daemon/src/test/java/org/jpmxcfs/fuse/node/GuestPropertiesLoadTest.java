@@ -58,7 +58,10 @@ class GuestPropertiesLoadTest {
                     new IpcService(
                             "node1",
                             new IpcView(
-                                    () -> tree, count -> List.of(), new VirtualFiles(List.of())),
+                                    () -> tree,
+                                    count -> List.of(),
+                                    new VirtualFiles(List.of()),
+                                    (mutation, by) -> null),
                             new StatusEntries("node1", () -> 0),
                             outbox,
                             Authors.NONE);

@@ -35,7 +35,11 @@ class IpcViewTest {
     private final Tree tree =
             new TreeLoader().load(inode -> new byte[0], new LockTable(() -> 0), 64 << 20);
     private final IpcView view =
-            new IpcView(() -> tree, count -> List.of(), new VirtualFiles(List.of()));
+            new IpcView(
+                    () -> tree,
+                    count -> List.of(),
+                    new VirtualFiles(List.of()),
+                    (mutation, by) -> null);
     private long index;
 
     @Test

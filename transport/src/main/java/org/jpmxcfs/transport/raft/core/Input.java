@@ -17,6 +17,9 @@ public sealed interface Input {
 
     record Submitted(List<Submission> submissions) implements Input {}
 
+    /** A caller waits until another node has applied all that this one has, or has no quorum. */
+    record AwaitApplied(long waitId, int node) implements Input {}
+
     /**
      * What earlier effects asked to be persisted is as durable as this node promises.
      *

@@ -27,6 +27,8 @@ final class LeaderContact {
     private long nowNanos;
     private long pausedAtNanos;
     private long backlogNanos; // until the messages from that pause count as read
+    private long currentNanos; // when the lease begins
+    private boolean hasPaused; // since then
     private QuorumLease lease = QuorumLease.NONE;
 
     LeaderContact(int self, long nowNanos) {
@@ -36,6 +38,14 @@ final class LeaderContact {
 
     QuorumLease lease() {
         return lease;
+    }
+
+    /**
+     * As of when the state is current, for all that this replica knows. Silence says nothing: the
+     * leader may be dead. But it knows that it lacks a committed entry, or that it has paused.
+     */
+    long presumedCurrentNanos() {
+        return unapplied.isEmpty() && !hasPaused ? nowNanos : currentNanos;
     }
 
     /** A step begins. */
@@ -49,6 +59,7 @@ final class LeaderContact {
                 pausedAtNanos = nowNanos;
             }
             backlogNanos = BACKLOG_NANOS;
+            hasPaused = true;
         } else {
             backlogNanos -= elapsedNanos;
         }
@@ -110,6 +121,8 @@ final class LeaderContact {
         long endNanos = atNanos + RaftSettings.LEASE_NANOS;
         if (!lease.holdsAt(endNanos - 1)) {
             lease = new QuorumLease.Until(endNanos);
+            currentNanos = atNanos;
+            hasPaused &= atNanos - pausedAtNanos <= 0;
         }
     }
 }

@@ -41,6 +41,15 @@ public record RaftSettings(
      */
     public static final long LEASE_NANOS = 10_000 * NANOS_PER_MILLI;
 
+    /**
+     * Time after a commit by which a node that lacks the entry has no quorum: a leader that is cut
+     * off with it renews its lease for less than a second.
+     */
+    public static final long RECEIPT_NANOS_MAX = LEASE_NANOS + 1000 * NANOS_PER_MILLI;
+
+    /** How far a node may know itself to be behind before its reads wait. */
+    public static final long BEHIND_NANOS_MAX = 1000 * NANOS_PER_MILLI;
+
     /** Time after which an unanswered message is sent again. */
     public static final long RETRY_NANOS = 500 * NANOS_PER_MILLI;
 

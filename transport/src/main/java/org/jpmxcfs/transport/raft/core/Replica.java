@@ -27,6 +27,7 @@ public final class Replica {
     private final SnapshotSender snapshotSender;
     private final Reconfiguration reconfiguration;
     private final Submissions submissions;
+    private final Receipts receipts;
     private final LeaderContact contact;
 
     private boolean hasStepped;
@@ -65,6 +66,7 @@ public final class Replica {
         leader = new Leader(termState, log, settings, timeouts, arbiter, snapshotSender);
         reconfiguration = new Reconfiguration(termState, log, leader);
         submissions = new Submissions(termState, leader, settings);
+        receipts = new Receipts(termState, log);
     }
 
     /**
@@ -105,6 +107,7 @@ public final class Replica {
         reconfiguration.advance(step);
         submissions.expire(nowNanos, step);
         submissions.send(step);
+        receipts.advance(nowNanos, step);
         if (leader.isActive()) {
             leader.commit(step);
             leader.replicate(step);
@@ -128,6 +131,8 @@ public final class Replica {
             submissions.connected(connected.node());
         } else if (input instanceof Input.Submitted submitted) {
             submissions.take(submitted.submissions(), step);
+        } else if (input instanceof Input.AwaitApplied await) {
+            receipts.await(await, steppedAtNanos);
         } else if (input instanceof Input.Persisted persisted) {
             log.persisted(persisted.ticket());
             follower.persisted(step);
@@ -160,6 +165,7 @@ public final class Replica {
     public long restNanos(long nowNanos) {
         long now = nowNanos - suspendedNanos;
         long rest = leader.isActive() ? leader.restNanos(now) : termState.restNanos(now);
+        rest = Math.min(rest, receipts.restNanos(nowNanos));
         if (leader.isActive() && submissions.count() == 0) {
             return rest;
         }
@@ -188,6 +194,18 @@ public final class Replica {
         return isOnlyVoter && leader.isActive() ? QuorumLease.UNLIMITED : contact.lease();
     }
 
+    /**
+     * The reads that need not wait: those that begin while this lease holds. It ends {@link
+     * RaftSettings#BEHIND_NANOS_MAX} after the last step, or earlier if this replica knows that it
+     * is behind. Each step may change it.
+     */
+    public QuorumLease readLease() {
+        return lease() instanceof QuorumLease.Until
+                ? new QuorumLease.Until(
+                        contact.presumedCurrentNanos() + RaftSettings.BEHIND_NANOS_MAX)
+                : QuorumLease.UNLIMITED;
+    }
+
     /** Whether mutations were accepted at the time of the last step. */
     public boolean isQuorate() {
         return lease().holdsAt(steppedAtNanos);
@@ -214,6 +232,16 @@ public final class Replica {
     }
 
     private void receive(int from, Message message, Step step) {
+        if (message instanceof Message.AppliedQuery query) {
+            receipts.asked(from, query, isQuorate(), step);
+        } else if (message instanceof Message.AppliedReply reply) {
+            receipts.replied(from, reply, step);
+        } else {
+            receiveOfRaft(from, message, step);
+        }
+    }
+
+    private void receiveOfRaft(int from, Message message, Step step) {
         if (!(message instanceof Message.VoteRequest || message instanceof Message.VoteReply)) {
             timeouts.received(message.term(), step.nowNanos);
         }

@@ -23,6 +23,7 @@ public final class Step {
     final List<Outgoing> send = new ArrayList<>();
     final List<Delivery> deliver = new ArrayList<>();
     private final List<Refused> refuse = new ArrayList<>();
+    private final List<Long> release = new ArrayList<>();
     boolean takesSnapshot;
     SnapshotMetadata installed; // null for none
     SnapshotMetadata droppedUpTo; // null if no entry is dropped
@@ -95,6 +96,9 @@ public final class Step {
         /** Answers a caller whose mutation was not ordered, or whose outcome is unknown. */
         void refuse(long requestId, Refusal refusal);
 
+        /** Ends the wait of an {@link Input.AwaitApplied}. */
+        default void release(long waitId) {}
+
         /** Copies the present state: {@link Input.SnapshotTaken} or a failure follows. */
         void takeSnapshot();
 
@@ -121,6 +125,7 @@ public final class Step {
             world.deliver(deliver.get(i).entry, deliver.get(i).requestId);
         }
         refuse.forEach(refused -> world.refuse(refused.requestId, refused.refusal));
+        release.forEach(world::release);
         if (takesSnapshot) {
             world.takeSnapshot();
         }
@@ -166,6 +171,10 @@ public final class Step {
 
     void deliver(Entry entry, long requestId) {
         deliver.add(new Delivery(entry, requestId));
+    }
+
+    void release(long waitId) {
+        release.add(waitId);
     }
 
     void refuse(long requestId, Refusal refusal) {

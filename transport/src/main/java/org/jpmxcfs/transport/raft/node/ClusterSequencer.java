@@ -11,6 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
@@ -61,6 +62,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     private volatile Runnable quorumListener = () -> {};
     private volatile ChangeWatch watch = ChangeWatch.NONE;
+    private volatile ToIntFunction<Mutation> targets = mutation -> 0;
     private volatile String suspension = ""; // why no mutation is taken from this node
     private volatile boolean isStopping;
     private volatile boolean closed;
@@ -122,6 +124,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     @Override
     public void prepareStop() {
         isStopping = true;
+        quorum.prepareStop();
     }
 
     /** Takes no more mutations, answers all callers, and stops within some seconds. */
@@ -137,9 +140,10 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     /** Runs a task on the loop thread, and returns whether it completes its future in time. */
     private boolean await(Consumer<CompletableFuture<Void>> task, long seconds) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (!loop.execute(() -> task.accept(done))) {
-            return false;
-        }
+        return loop.execute(() -> task.accept(done)) && isDoneWithin(done, seconds);
+    }
+
+    private static boolean isDoneWithin(CompletableFuture<Void> done, long seconds) {
         try {
             done.get(seconds, TimeUnit.SECONDS);
             return true;
@@ -165,13 +169,43 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         if (!isQuorate()) {
             return Outcome.refused(Refusal.NO_QUORUM);
         }
-        return submit(
-                new PendingCalls.Call(
-                        mutation,
-                        by,
-                        environment.clockMillis().getAsLong(),
-                        environment.nanoClock().getAsLong() + config.submitNanos(),
-                        watch.submits(mutation)));
+        int target = targets.applyAsInt(mutation);
+        Outcome outcome =
+                submit(
+                        new PendingCalls.Call(
+                                mutation,
+                                by,
+                                environment.clockMillis().getAsLong(),
+                                environment.nanoClock().getAsLong() + config.submitNanos(),
+                                watch.submits(mutation)));
+        if (target != 0 && outcome.isDone()) {
+            awaitApplied(target);
+        }
+        return outcome;
+    }
+
+    /**
+     * Sets which other member must have applied a mutation, or be without quorum, before the caller
+     * is answered. That adds 11 s at most.
+     *
+     * @param newTargets gives the node id, or 0 for none; runs in the caller's thread
+     */
+    public void setTargets(ToIntFunction<Mutation> newTargets) {
+        targets = newTargets;
+    }
+
+    /** The replica limits the wait, too, but its thread may hang. */
+    private void awaitApplied(int target) {
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        long startNanos = environment.nanoClock().getAsLong();
+        boolean isWaiting = loop.execute(() -> loop.awaitApplied(target, applied));
+        while (isWaiting && !isDoneWithin(applied, 1)) {
+            long waitedNanos = environment.nanoClock().getAsLong() - startNanos;
+            isWaiting =
+                    waitedNanos < RaftSettings.RECEIPT_NANOS_MAX
+                            && !isStopping
+                            && !Thread.currentThread().isInterrupted();
+        }
     }
 
     Outcome submit(PendingCalls.Call call) {
@@ -230,6 +264,22 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     @Override
     public boolean isQuorate() {
         return quorum.isQuorate() && suspension.isEmpty();
+    }
+
+    @Override
+    public boolean isBehind() {
+        return quorum.isBehind() && suspension.isEmpty();
+    }
+
+    @Override
+    public void awaitCurrent() {
+        try {
+            if (isBehind()) {
+                quorum.awaitCurrent();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

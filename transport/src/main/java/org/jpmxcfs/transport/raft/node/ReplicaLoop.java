@@ -1,6 +1,7 @@
 package org.jpmxcfs.transport.raft.node;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ final class ReplicaLoop {
     private final QuorumWatch quorum;
     private final LastDayCounter elections;
     private final PendingCalls calls = new PendingCalls();
+    private final Map<Long, CompletableFuture<Void>> receipts = new HashMap<>(); // by wait id
     private final Effects effects = new Effects();
     private final Alarm alarm; // rings when the replica or the status is due
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
@@ -84,6 +86,7 @@ final class ReplicaLoop {
     private long ledTerm; // the newest in which this process has known a leader; 0 before
     private CompletableFuture<Void> leadershipTransferred; // completes when this node does not lead
     private boolean stopped;
+    private long lastWaitId;
     private long droppableIndex; // kept for the next replica, which may need that space
 
     ReplicaLoop(
@@ -221,6 +224,16 @@ final class ReplicaLoop {
         }
     }
 
+    /** Completes {@code done} as {@link Input.AwaitApplied} says, or when the replica ends. */
+    void awaitApplied(int node, CompletableFuture<Void> done) {
+        if (replica == null) {
+            done.complete(null);
+            return;
+        }
+        receipts.put(++lastWaitId, done);
+        step(new Input.AwaitApplied(lastWaitId, node));
+    }
+
     void allowDropUpTo(long index) {
         droppableIndex = replica == null ? index : 0;
         step(new Input.DropAllowed(index));
@@ -335,6 +348,11 @@ final class ReplicaLoop {
         @Override
         public void refuse(long requestId, Refusal why) {
             calls.answer(requestId, Outcome.refused(why));
+        }
+
+        @Override
+        public void release(long waitId) {
+            receipts.remove(waitId).complete(null);
         }
 
         @Override
@@ -468,7 +486,11 @@ final class ReplicaLoop {
     }
 
     private void publishQuorum() {
-        quorum.follow(replica == null ? QuorumLease.NONE : replica.lease(), nanos());
+        if (replica == null) {
+            quorum.follow(QuorumLease.NONE, QuorumLease.UNLIMITED, nanos());
+        } else {
+            quorum.follow(replica.lease(), replica.readLease(), nanos());
+        }
     }
 
     private void notifyListener() {
@@ -537,6 +559,8 @@ final class ReplicaLoop {
     private void answerAll() {
         calls.refuseTaken(Refusal.TIMED_OUT);
         calls.refuseNew(refusal);
+        receipts.values().forEach(done -> done.complete(null));
+        receipts.clear();
     }
 
     private Replica createReplica() throws IOException {

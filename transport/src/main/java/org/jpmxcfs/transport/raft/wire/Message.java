@@ -123,4 +123,10 @@ public sealed interface Message {
 
     /** Orders the successor of the leader to start an election now (3.10). */
     record CampaignNow(long term) implements Message {}
+
+    /** Asks any member whether it has applied an entry. It does not affect the receiver's term. */
+    record AppliedQuery(long term, long index) implements Message {}
+
+    /** Answers {@link AppliedQuery} if the sender has applied that entry, or has no quorum. */
+    record AppliedReply(long term, long index) implements Message {}
 }

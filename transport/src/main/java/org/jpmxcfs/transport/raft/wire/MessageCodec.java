@@ -42,6 +42,8 @@ public final class MessageCodec {
     private static final byte FORWARD = 9;
     private static final byte CAMPAIGN_NOW = 10;
     private static final byte COMMITTED = 11;
+    private static final byte APPLIED_QUERY = 12;
+    private static final byte APPLIED_REPLY = 13;
 
     private MessageCodec() {}
 
@@ -94,6 +96,10 @@ public final class MessageCodec {
             putTruth(m.doubtful(), putTruth(m.granted(), out));
         } else if (message instanceof Message.CampaignNow m) {
             begin(CAMPAIGN_NOW, m, out);
+        } else if (message instanceof Message.AppliedQuery m) {
+            begin(APPLIED_QUERY, m, out).putLong(m.index());
+        } else if (message instanceof Message.AppliedReply m) {
+            begin(APPLIED_REPLY, m, out).putLong(m.index());
         } else {
             throw new IllegalArgumentException("no form for " + message);
         }
@@ -212,6 +218,8 @@ public final class MessageCodec {
             case FORWARD -> new Message.Forward(term, requests(in));
             case CAMPAIGN_NOW -> new Message.CampaignNow(term);
             case COMMITTED -> new Message.Committed(term, number(in));
+            case APPLIED_QUERY -> new Message.AppliedQuery(term, number(in));
+            case APPLIED_REPLY -> new Message.AppliedReply(term, number(in));
             default -> throw new MalformedException("message of unknown kind " + kind);
         };
     }

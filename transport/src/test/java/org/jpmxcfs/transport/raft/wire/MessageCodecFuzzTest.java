@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class MessageCodecFuzzTest {
     private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;
-    private static final int KINDS = 11;
+    private static final int KINDS = 13;
 
     private final RandomGenerator random = new SplittableRandom(SEED);
     private final RandomEntries entries = new RandomEntries(random);
@@ -133,6 +133,8 @@ class MessageCodecFuzzTest {
                     new Message.SnapshotReply(term, number(), number(), truth(), random.nextLong());
             case 8 -> new Message.Forward(term, requests());
             case 9 -> new Message.Committed(term, number());
+            case 10 -> new Message.AppliedQuery(term, number());
+            case 11 -> new Message.AppliedReply(term, number());
             default -> new Message.CampaignNow(term);
         };
     }

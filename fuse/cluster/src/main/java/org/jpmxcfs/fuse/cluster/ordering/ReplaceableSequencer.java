@@ -134,6 +134,16 @@ public final class ReplaceableSequencer implements Sequencer {
     }
 
     @Override
+    public boolean isBehind() {
+        return current.isBehind();
+    }
+
+    @Override
+    public void awaitCurrent() {
+        current.awaitCurrent();
+    }
+
+    @Override
     public void onQuorumChange(Runnable listener) {
         quorumListener = listener;
     }

@@ -380,7 +380,10 @@ final class KernelCache implements TreeListener {
         }
     }
 
-    /** Invalidates all attributes, because the permission bits depend on having a majority. */
+    /**
+     * Invalidates all attributes: the permission bits depend on the quorum, and on a node that is
+     * behind, a stat must reach the daemon in order to wait.
+     */
     void modesChanged() {
         changes.incrementAndGet();
         known.forEach(this::invalidateAttributes);

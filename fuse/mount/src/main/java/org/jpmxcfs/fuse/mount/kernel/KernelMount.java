@@ -290,6 +290,9 @@ public final class KernelMount implements Mount {
 
     /** Returns 0 if the answer is in the reply, a negative error number, or NO_ANSWER. */
     private int handle(RequestContext context) {
+        if (operations.isBehind()) {
+            awaitCurrent(context.request);
+        }
         return switch (context.request.opcode()) {
             case LOOKUP -> nodes.lookup(context);
             case FORGET -> nodes.forget(context);
@@ -315,6 +318,16 @@ public final class KernelMount implements Mount {
             case INTERRUPT, DESTROY -> RequestContext.NO_ANSWER;
             case INIT, FLUSH -> -Errnos.ENOSYS;
         };
+    }
+
+    private void awaitCurrent(FuseRequest request) {
+        long inode = cache.known.inode(request.node());
+        switch (request.opcode()) {
+            case LOOKUP -> operations.awaitCurrentStatus(operations.at(inode, request.name()));
+            case GETATTR -> operations.awaitCurrentStatus(operations.at(inode));
+            case OPEN, READ, READDIR, READDIRPLUS -> operations.awaitCurrent(operations.at(inode));
+            default -> {} // a change waits for its own entry
+        }
     }
 
     @Override

@@ -131,6 +131,7 @@ final class FuseCalls {
     }
 
     private int getattr(Location at, long stat) {
+        operations.awaitCurrentStatus(at);
         FileStatus status = new FileStatus();
         int result = operations.status(at, status);
         MEMORY.setMemory(stat, Struct.size(STAT), (byte) 0);
@@ -172,6 +173,7 @@ final class FuseCalls {
     }
 
     private int open(Location at, long file) {
+        operations.awaitCurrent(at);
         long handle = operations.open(caller(), at, MEMORY.getInt(file + FILE_FLAGS));
         if (handle < 0) {
             return (int) handle;
@@ -183,8 +185,10 @@ final class FuseCalls {
 
     private int read(long path, long buffer, long size, long offset, long file) {
         long[] next = {buffer};
+        Location at = at(path);
+        operations.awaitCurrent(at);
         return operations.read(
-                at(path),
+                at,
                 MEMORY.getLong(file + FILE_HANDLE),
                 offset,
                 (int) size,
@@ -212,6 +216,7 @@ final class FuseCalls {
 
     private int readdir(Location at, long buffer, long fill) {
         List<DirectoryEntry> entries = new ArrayList<>();
+        operations.awaitCurrent(at);
         int result = operations.list(at, entries);
         long stat = allocate(Struct.size(STAT) + NAME_BYTES_MAX);
         long name = stat + Struct.size(STAT);

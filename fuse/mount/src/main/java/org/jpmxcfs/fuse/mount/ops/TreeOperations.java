@@ -93,6 +93,35 @@ public class TreeOperations {
         this.chmodPolicy = chmodPolicy;
     }
 
+    /** Whether this node knows that its tree is out of date, though it has quorum. */
+    public boolean isBehind() {
+        return sequencer.isBehind();
+    }
+
+    /**
+     * Lets a client's read wait while this node is behind. What shows the state of the node stays
+     * readable: the links with their quorum bit, and most computed files. The other operations do
+     * not wait by themselves, because the thread that applies entries calls them, too.
+     */
+    public void awaitCurrent(Location at) {
+        if (!isBehind()) {
+            return;
+        }
+        VirtualFile file = virtualFile(at);
+        if (file == null ? linkTarget(at) == null : file.showsTree()) {
+            beforeWait.run();
+            sequencer.awaitCurrent();
+        }
+    }
+
+    /** The same before {@link #status}. Commands find a mount by its root and computed files. */
+    public void awaitCurrentStatus(Location at) {
+        boolean isRoot = at.base() == 0 && at.path().isEmpty();
+        if (isBehind() && !isRoot && !isReserved(at)) {
+            awaitCurrent(at);
+        }
+    }
+
     /** stat(2) without following links. */
     public int status(Location at, FileStatus into) {
         boolean quorate = sequencer.isQuorate();

@@ -21,6 +21,11 @@ public final class GuestsFile implements VirtualFile {
     }
 
     @Override
+    public boolean showsTree() {
+        return true;
+    }
+
+    @Override
     public byte[] content() {
         return text.of(current.get().version());
     }

@@ -48,6 +48,11 @@ public final class VersionFile implements VirtualFile {
     }
 
     @Override
+    public boolean showsTree() {
+        return true;
+    }
+
+    @Override
     public byte[] content() {
         Tree tree = trees.get();
         return text.of(

@@ -22,6 +22,11 @@ public interface VirtualFile {
         return false;
     }
 
+    /** Whether its content follows from the tree, so that it is read as the tree is. */
+    default boolean showsTree() {
+        return false;
+    }
+
     /** The present content, which the caller must not change. */
     byte[] content();
 

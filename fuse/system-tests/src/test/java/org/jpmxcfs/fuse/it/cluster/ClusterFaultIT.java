@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -90,6 +92,7 @@ class ClusterFaultIT {
                 dynamicTest("packets are lost", this::losePackets),
                 dynamicTest("the files of a member are deleted", this::deleteFilesOfAMember),
                 dynamicTest("each acknowledged change is there once", this::verifyLoad),
+                dynamicTest("a guest moves to a node that is suspended", this::moveToSuspended),
                 dynamicTest("the member whose files were deleted restarts", this::restartRestored));
     }
 
@@ -314,6 +317,38 @@ class ClusterFaultIT {
         load.awaitProgress(cluster.members());
         load.takeLongestNanos(); // of programs on the node that was held still
         System.out.printf("ClusterFaultIT: %d ms until the others went on%n", millis(gap));
+    }
+
+    /** The move waits for its target. Another change does not, but a read on the target does. */
+    private void moveToSuspended() throws Exception {
+        Member leader = cluster.awaitLeader();
+        Member target = cluster.others(leader).get(0);
+        String from = "nodes/" + leader.name() + "/qemu-server";
+        String to = "nodes/" + target.name() + "/qemu-server";
+        patiently(() -> Files.createDirectories(leader.path(from)));
+        patiently(() -> Files.createDirectories(leader.path(to)));
+        patiently(() -> Files.writeString(leader.path(from + "/100.conf"), "lock: migrate\n"));
+        Until.holds("all are online", () -> !membersOn(leader).contains("\"online\": 0"));
+        FutureTask<Path> move =
+                new FutureTask<>(
+                        () ->
+                                Files.move(
+                                        leader.path(from + "/100.conf"),
+                                        leader.path(to + "/100.conf")));
+
+        long stoppedNanos = System.nanoTime();
+        Member.signal(target.daemon().process(), "STOP");
+        new Thread(move).start();
+        Files.writeString(leader.path("beside-a-move"), "new");
+        linger();
+        boolean wasAnswered = move.isDone();
+        Member.signal(target.daemon().process(), "CONT");
+        boolean isSeen = Files.exists(target.path("beside-a-move"));
+        move.get();
+        boolean hasGuest = Files.exists(target.path(to + "/100.conf"));
+
+        assumeTrue(millis(System.nanoTime() - stoppedNanos) < 8_000, "its quorum may have ended");
+        assertEquals(List.of(false, true, true), List.of(wasAnswered, isSeen, hasGuest));
     }
 
     private void losePackets() throws Exception {

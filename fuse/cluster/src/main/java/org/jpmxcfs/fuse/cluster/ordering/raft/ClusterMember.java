@@ -26,13 +26,16 @@ import org.jpmxcfs.fuse.status.MemberReport;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Mutation.VerificationAsked;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
@@ -169,6 +172,7 @@ public final class ClusterMember extends ClusterOrdering {
                         events,
                         newEnrolment());
         statusEntries.publishTo(exchange::publishStatusEntry);
+        sequencer.setTargets(this::targetOf);
         sequencer.start(links, events);
         materializer.tree().listeners().add(config);
         watch.execute(config::follow);
@@ -233,6 +237,29 @@ public final class ClusterMember extends ClusterOrdering {
     @Override
     public Sequencer sequencer() {
         return sequencer;
+    }
+
+    /**
+     * The member to which a mutation moves a guest, since a migration continues there at once. It
+     * is 0 for other mutations, and for a member that Proxmox sees as offline.
+     */
+    private int targetOf(Mutation mutation) {
+        if (!(mutation instanceof Mutation.Rename rename)) {
+            return 0;
+        }
+        String node = nodeOfGuest(rename.from()).isEmpty() ? "" : nodeOfGuest(rename.to());
+        return sequencer.status().members().stream()
+                .filter(member -> member.name().equals(node))
+                .mapToInt(Member::id)
+                .filter(exchange.reports()::isPresumedOnline) // only other members are
+                .findFirst()
+                .orElse(0);
+    }
+
+    private String nodeOfGuest(Location at) {
+        String path = materializer.tree().pathOf(at);
+        GuestPath guest = path == null ? null : GuestPath.parse(path);
+        return guest == null ? "" : guest.node();
     }
 
     @Override

@@ -1,0 +1,97 @@
+package org.jpmxcfs.bench.simulation;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.transport.raft.core.Input;
+import org.jpmxcfs.transport.seeds.Violation;
+
+/**
+ * Treats some changes as moves of a guest to another node, and checks their answers.
+ *
+ * <ul>
+ *   <li>Since the move was applied, its target has at some time had it, or had no quorum. Only a
+ *       message of a leader that was a long time on its way can keep the quorum beyond the wait.
+ *   <li>The answer comes within the documented time, unless the caller's node hangs.
+ * </ul>
+ */
+final class Moves {
+    private static final int ONE_OF = 20;
+    private static final long WAIT_NANOS_MAX = 11_500_000_000L;
+
+    private static final class Move {
+        private final SimulatedNode target;
+        private final Claims origin;
+        private final long index;
+        private final long atNanos;
+        private boolean isSafe;
+
+        Move(SimulatedNode target, Claims origin, long index, long atNanos) {
+            this.target = target;
+            this.origin = origin;
+            this.index = index;
+            this.atNanos = atNanos;
+        }
+
+        void look() {
+            isSafe |=
+                    !target.isUp()
+                            || !target.claims().isQuorate()
+                            || target.state().index() >= index;
+        }
+    }
+
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final Map<Long, Move> waiting = new HashMap<>(); // by wait id
+    private long lastWaitId;
+
+    Moves(Simulation simulation, RandomGenerator random) {
+        this.simulation = simulation;
+        this.random = random;
+    }
+
+    /** A node has applied the change of one of its callers. */
+    void applied(SimulatedNode origin, Entry entry) {
+        if (random.nextInt(ONE_OF) != 0) {
+            return;
+        }
+        SimulatedNode target = simulation.node(1 + random.nextInt(simulation.nodeCount()));
+        if (target != origin) {
+            Move move = new Move(target, origin.claims(), entry.index(), simulation.now());
+            waiting.put(++lastWaitId, move);
+            origin.step(new Input.AwaitApplied(lastWaitId, target.id()));
+        }
+    }
+
+    /** A node is about to take a step, in which it may answer a query or regain its quorum. */
+    void beforeStep(SimulatedNode node) {
+        for (Move move : waiting.values()) {
+            if (move.target == node) {
+                move.look();
+            }
+        }
+    }
+
+    void answered(long waitId) {
+        Move move = waiting.remove(waitId);
+        move.look();
+        Violation.unless(
+                move.isSafe || move.target.claims().wasMisledAfter(move.atNanos, move.index),
+                "move: entry %d is answered, and node %d claims quorum without it",
+                move.index,
+                move.target.id());
+    }
+
+    void checkWaits() {
+        waiting.values().removeIf(move -> !move.origin.isRunning());
+        for (Move move : waiting.values()) {
+            Violation.unless(
+                    simulation.now() - move.atNanos < WAIT_NANOS_MAX
+                            || move.origin.hasHungSince(move.atNanos),
+                    "move: entry %d is not answered in time",
+                    move.index);
+        }
+    }
+}
