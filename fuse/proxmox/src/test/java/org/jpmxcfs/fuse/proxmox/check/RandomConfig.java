@@ -29,6 +29,7 @@ final class RandomConfig {
             List.of(
                     "memory: <512|1024>\n<|||||what|memory: 1>\n",
                     "name: <web|db|db|pi>\n",
+                    "meta: uid=aaaaabbbbbcccccdddd<a|b|c|d|e|f>\n",
                     "net0: virtio=BC:24:11:00:00:0<1|2|3|4|5|6>,bridge=vmbr0\n",
                     "smbios1: uuid=11111111-2222-4333-8444-55555555555<1|2|3|4|5|6>\n",
                     "scsi0: " + STORAGE + ":vm-" + ID + "-disk-0<|,replicate=0>\n",
