@@ -65,7 +65,7 @@ class ProxmoxUpdateIT {
         root = Workplace.fresh(ProxmoxUpdateIT.class);
         shared = BootedSystem.sharePackage(root);
         makeProxmoxPackage("8.1.3", "'storage.cfg' => 1");
-        makeProxmoxPackage("9.1.6", "'storage.cfg' => 1, 'multipath.cfg' => 1");
+        makeProxmoxPackage("9.1.6", "'storage.cfg' => 1, 'made-up.cfg' => 1");
         system = BootedSystem.boot(shared, root.resolve("boot.log"));
     }
 
@@ -96,9 +96,9 @@ class ProxmoxUpdateIT {
         assertServed();
         assertEquals("", system.sh("ls /etc/pve/sdn"));
         String version = system.sh("cat /etc/pve/.version");
-        assertTrue(version.contains("\"multipath.cfg\": 1"), version);
+        assertTrue(version.contains("\"made-up.cfg\": 1"), version);
         String health = system.run("jpmxcfs", "health").requireSuccess().out();
-        assertTrue(health.endsWith("does not check: multipath.cfg\n"), health);
+        assertTrue(health.endsWith("does not check: made-up.cfg\n"), health);
 
         // and
         system.reboot();

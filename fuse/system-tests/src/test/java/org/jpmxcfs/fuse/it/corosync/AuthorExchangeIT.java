@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
@@ -149,7 +150,8 @@ class AuthorExchangeIT {
             JsonNode change = JSON.readTree(line);
             String program = change.path("by").path("program").asText();
             String path = change.path("path").asText(); // empty for a gap
-            assertTrue(program.isEmpty() || path.isEmpty() || path.equals(program), line);
+            String writer = path.equals(ClusterIdFile.PATH) ? "jpmxcfs" : path;
+            assertTrue(program.isEmpty() || path.isEmpty() || writer.equals(program), line);
             programs.add(program);
         }
         return programs;
