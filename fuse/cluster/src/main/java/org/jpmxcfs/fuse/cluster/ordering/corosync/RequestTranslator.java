@@ -44,8 +44,8 @@ record RequestTranslator(Tree tree) {
         return Request.refused(Refusal.INVALID); // Corosync has messages of its own for the others
     }
 
-    // pmxcfs 9.1.6 enlarges an empty file without content, so that growth is sent as zeros.
-    // Elsewhere these could overwrite what another node has appended meanwhile.
+    // Growth is sent as a write of zeros. The file may be empty by the time it is applied, and
+    // pmxcfs 9.1.6 enlarges an empty file without content, which costs the group a synchronisation.
     private Request truncate(Mutation.Truncate mutation) {
         int size = sizeOf(mutation.at());
         long growth = mutation.size() - size;
@@ -53,7 +53,7 @@ record RequestTranslator(Tree tree) {
                 mutation.at(),
                 mutation.size(),
                 path ->
-                        growth > 0 && size == 0
+                        growth > 0
                                 ? FileChange.write(path, size, new byte[(int) growth], false)
                                 : FileChange.write(path, mutation.size(), NOTHING, true));
     }

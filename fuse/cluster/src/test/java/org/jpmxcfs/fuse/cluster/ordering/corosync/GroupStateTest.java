@@ -58,7 +58,7 @@ class GroupStateTest {
     }
 
     @Test
-    void shouldSayOnlyTheGrowthOfAnEmptyFileAsZeros() {
+    void shouldSayGrowthAsZerosAndOnlyCutsAsCuts() {
         // given
         node.write("f", "abc");
         node.create("empty");
@@ -70,7 +70,7 @@ class GroupStateTest {
 
         // then
         assertEquals(List.of(FileChange.write("empty", 0, new byte[2], false)), fills.changes());
-        assertEquals(List.of(FileChange.write("f", 5, new byte[0], true)), grows.changes());
+        assertEquals(List.of(FileChange.write("f", 3, new byte[2], false)), grows.changes());
         assertEquals(List.of(FileChange.write("f", 1, new byte[0], true)), cuts.changes());
     }
 
