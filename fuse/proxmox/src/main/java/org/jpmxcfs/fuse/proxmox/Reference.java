@@ -214,10 +214,9 @@ public record Reference(
 
     private static Reference of(SettingRow row, String file, Predicate<String> isField) {
         Referent referent = row.referent().orElseThrow();
-        Function<Field, Stream<Field>> places = placesNamed(referent.place(), row);
         return new Reference(
                 file,
-                field -> isField.test(field.name()) ? places.apply(field) : Stream.empty(),
+                within(isField, placesNamed(referent.place(), row)),
                 Target.valueOf(SettingRow.constantOf(referent.target())),
                 IfGone.valueOf(SettingRow.constantOf(referent.ifGone())));
     }
@@ -246,12 +245,12 @@ public record Reference(
 
     private static Reference part(
             String file, Predicate<String> isField, String form, Target target, IfGone ifGone) {
-        Function<Field, Stream<Field>> places = group(form);
-        return new Reference(
-                file,
-                field -> isField.test(field.name()) ? places.apply(field) : Stream.empty(),
-                target,
-                ifGone);
+        return new Reference(file, within(isField, group(form)), target, ifGone);
+    }
+
+    private static Function<Field, Stream<Field>> within(
+            Predicate<String> isField, Function<Field, Stream<Field>> places) {
+        return field -> isField.test(field.name()) ? places.apply(field) : Stream.empty();
     }
 
     /** Finds the group that takes part in a match of a pattern at the start of a value. */
