@@ -96,7 +96,7 @@ final class Liveness {
                 .formatted(syncNanos / MILLIS, messageNanos / MILLIS, applyNanos / MILLIS);
     }
 
-    /** The node dies, hears nobody, or is heard by nobody. */
+    /** The node crashes, or loses all inbound or all outbound messages. */
     private void fail(SimulatedNode node) {
         switch (random.nextInt(3)) {
             case 0 -> node.crash();

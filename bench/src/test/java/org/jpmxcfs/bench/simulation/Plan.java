@@ -52,7 +52,7 @@ record Plan(
         POWER_FAILURE,
         /** A majority continues from earlier disks without noticing it. */
         ROLLBACK,
-        /** A majority is slow for good, and the others may fail: see {@link Liveness}. */
+        /** A majority is permanently slow, and the others may fail: see {@link Liveness}. */
         SLOW_MAJORITY
     }
 

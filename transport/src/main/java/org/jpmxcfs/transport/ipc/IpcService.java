@@ -173,7 +173,7 @@ public final class IpcService {
         byte[] asked = Names.toBytes(token);
         boolean isKnown = false;
         for (String line : view.read(TOKENS).map(Names::ofBytes).orElse("").split("\n")) {
-            // In constant time, which must not tell how much of a secret was right.
+            // Compared in constant time, so that timing does not leak a prefix of the secret.
             isKnown |= MessageDigest.isEqual(asked, Names.toBytes(line));
         }
         return isKnown ? IpcResponse.done() : IpcResponse.refused(IpcErrno.ENOENT);

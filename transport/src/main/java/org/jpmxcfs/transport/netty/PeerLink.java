@@ -186,7 +186,7 @@ final class PeerLink {
     /** Sends a message. Without an open connection, or if too much waits there, it is lost. */
     void send(Message message) {
         if (message instanceof Message.AppliedQuery query && !knowsReceipts) {
-            // An older version would close the connection. Nobody waits for it, as before.
+            // An older version would close the connection. So the query is answered locally.
             Message reply = new Message.AppliedReply(query.term(), query.index());
             links.loop.execute(() -> links.listener.received(member.id(), reply));
             return;

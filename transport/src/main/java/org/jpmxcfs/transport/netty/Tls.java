@@ -25,7 +25,7 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 final class Tls implements AutoCloseable {
     static final String PROTOCOL = "TLSv1.3";
 
-    /** The protocol inside TLS of nodes that also say whether they have applied an entry. */
+    /** The protocol inside TLS of nodes that also acknowledge applied entries. */
     private static final String WITH_RECEIPTS = "jpmxcfs/7";
 
     /** The protocol inside TLS of nodes that also answer an {@link MtuProbe}. */

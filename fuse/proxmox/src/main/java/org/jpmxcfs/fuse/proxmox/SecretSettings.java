@@ -44,7 +44,7 @@ public final class SecretSettings {
     /** Corosync's settings named "token" are times. */
     private static final Pattern MILLIS = Pattern.compile("\\d{1,6}");
 
-    /** The secret parts of values that rows name. A label tells repeated settings apart. */
+    /** The secret parts of values that rows name. A label identifies a repeated setting. */
     private static final Map<String, Pattern> PARTS =
             Map.of(
                     "variable", part("(?<label>[\\w.-]+=)?+(?<secret>.+)"),

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Tells a misspelled keyword from one that a newer Proxmox may have introduced. */
+/** Distinguishes a misspelled keyword from one that a newer Proxmox may have introduced. */
 final class Typos {
     private static final Pattern WORD = Pattern.compile("[A-Za-z][\\w-]*+");
 

@@ -41,8 +41,8 @@ final class LeaderContact {
     }
 
     /**
-     * As of when the state is current, for all that this replica knows. Silence says nothing: the
-     * leader may be dead. But it knows that it lacks a committed entry, or that it has paused.
+     * The latest time at which the state is presumed current. Silence is no evidence of lag: the
+     * leader may be dead. An unapplied committed entry is evidence, and so is a pause.
      */
     long presumedCurrentNanos() {
         return unapplied.isEmpty() && !hasPaused ? nowNanos : currentNanos;

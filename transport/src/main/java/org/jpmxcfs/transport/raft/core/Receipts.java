@@ -73,7 +73,7 @@ final class Receipts {
         step.release(wait.input.waitId());
     }
 
-    /** Time until the next query; unlimited if nobody waits. */
+    /** Time until the next query; unlimited if no caller waits. */
     long restNanos(long nowNanos) {
         long restNanos = Long.MAX_VALUE;
         for (Wait wait : waits) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Tells a script from a person at a shell, by the ancestors of this process.
+ * Distinguishes a script from an interactive shell, by the ancestors of this process.
  *
  * <p>The nearest shell or interpreter decides. Any other program, such as {@code sudo} or {@code
  * timeout}, only passes the command on. Without evidence of a script, the caller is a person.

@@ -102,7 +102,7 @@ final class ChangeUndo {
             Author by = change.head().by();
             return !by.isKnown() || Programs.isAnyOfProxmox(by) || by.program().equals("openssl");
         }
-        // An unknown file that went with its object comes back with it.
+        // An unknown file that was deleted with its object is restored with it.
         return file.paths().stream().anyMatch(BackgroundPaths::isState)
                 || (!file.isDirectory()
                         && file.pathAfter().isPresent()

@@ -16,7 +16,7 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.WatchedFiles;
 
 /**
- * Tells state from configuration. State is written back only if the user names its file.
+ * Distinguishes state from configuration. State is written back only if the user names its file.
  *
  * <p>A file is state if {@link BackgroundPaths} lists it, or if it is unknown and the journal shows
  * that one of Proxmox's programs has written it. So the files of a newer Proxmox are safe.

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.StringTokenizer;
 
 /**
- * Looks up the rows of {@link SettingTable}. Each command reads the table anew, so that is done
- * without regular expressions, lambdas and I/O.
+ * Looks up the rows of {@link SettingTable}. Each command parses the table at startup, so this
+ * works without regular expressions, lambdas and I/O.
  */
 public final class KnownSettings {
     private static final List<SettingRow> ROWS = parse(SettingTable.ROWS);
@@ -56,7 +56,7 @@ public final class KnownSettings {
         return Optional.empty();
     }
 
-    /** The row of a setting, or the safe one that stands for all unknown settings. */
+    /** The row of a setting, or the default row if the setting is unknown. */
     public static SettingRow of(ObjectKind kind, String setting) {
         return find(kind, setting).orElse(SettingRow.UNKNOWN);
     }

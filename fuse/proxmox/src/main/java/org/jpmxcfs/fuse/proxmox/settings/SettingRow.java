@@ -29,7 +29,7 @@ public record SettingRow(
     /** Ends the name of a row for all settings that begin alike. */
     static final String ANY = "*";
 
-    /** Stands for each setting that has no row. */
+    /** The default for settings that have no row. */
     static final SettingRow UNKNOWN = parse(Set.of(), List.of(ANY, "text", "shell"));
 
     /** Who may see a value. Each includes the audiences before it. */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies changes to the tree of this node in the order of its Corosync group. A change has the
- * same effect as in pmxcfs 9.1.7 and later. No message tells the version of a member, so each
+ * same effect as in pmxcfs 9.1.7 and later. No message carries the version of a member, so each
  * result says whether an older one may have another tree now.
  *
  * <p>Ordered changes become entries of this node's own journal; their indexes have a meaning on
@@ -102,7 +102,7 @@ final class FollowedTree {
         return new Applied(outcome, isTargetLost ? Divergence.STRUCTURE : Divergence.NONE);
     }
 
-    // Older versions enlarge an empty file without content, and its next write sets the size anew.
+    // Older versions enlarge an empty file without content, and its next write resets the size.
     private Applied write(Supplier<Outcome> applier, FileChange write) {
         long inode = tree.find(ChangeMutations.location(write.path()).orElseThrow());
         boolean hasData = write.data().length > 0;
