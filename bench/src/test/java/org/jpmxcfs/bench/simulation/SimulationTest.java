@@ -2,6 +2,7 @@ package org.jpmxcfs.bench.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.transport.seeds.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,14 +10,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clusters under all faults, with fresh seeds in each run. {@code -Dsimulation.seeds=N
+ * Clusters under all faults, with the seeds from {@link TestSeed} on. {@code -Dsimulation.seeds=N
  * -Dsimulation.first=S} choose others; a seed that fails is printed, and becomes a case of {@link
  * #shouldKeepWhatOnceWasBroken}.
  */
 @Tag("computing")
 class SimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 250);
-    private static final long FIRST = Long.getLong("simulation.first", System.nanoTime() >>> 10);
+    private static final long FIRST = Long.getLong("simulation.first", TestSeed.get());
 
     @Test
     void shouldKeepAllPromisesUnderRandomFaults() {

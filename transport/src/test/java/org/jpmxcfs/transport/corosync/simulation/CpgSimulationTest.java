@@ -3,6 +3,7 @@ package org.jpmxcfs.transport.corosync.simulation;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.transport.seeds.Seeds;
 import org.jpmxcfs.transport.seeds.Violation;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class CpgSimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 1000);
-    private static final long FIRST = Long.getLong("simulation.first", System.nanoTime() >>> 10);
+    private static final long FIRST = Long.getLong("simulation.first", TestSeed.get());
 
     @Test
     void shouldKeepOneTreeUnderRandomFaults() {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.transport.corosync.sync.StepTime;
 import org.jpmxcfs.transport.corosync.wire.WireLogLine;
 import org.jpmxcfs.transport.seeds.Violation;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Status groups under all faults: at rest, everybody knows everything. */
 class StatusSimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 300);
-    private static final long FIRST = Long.getLong("simulation.first", System.nanoTime() >>> 10);
+    private static final long FIRST = Long.getLong("simulation.first", TestSeed.get());
 
     @Test
     void shouldKnowAllValuesAndLinesAtRest() {
