@@ -19,6 +19,9 @@ public final class Presence {
     private static final long UNLINKED_NANOS_MAX =
             RaftSettings.LEASE_NANOS - TimeUnit.SECONDS.toNanos(2);
 
+    /** A member's lease begins with its last contact to a leader, which may be later than ours. */
+    private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final LongSupplier nanoClock;
     private final Set<Integer> linked = ConcurrentHashMap.newKeySet();
     private final Set<Integer> quorate = ConcurrentHashMap.newKeySet();
@@ -63,9 +66,18 @@ public final class Presence {
      * told, which must not notice a short stall.
      */
     public boolean isPresumedOnline(int member) {
+        return wasOnlineWithin(member, UNLINKED_NANOS_MAX);
+    }
+
+    /** Whether a member may still claim quorum, although it may be shown as offline. */
+    public boolean mayHaveQuorum(int member) {
+        return wasOnlineWithin(member, GONE_NANOS);
+    }
+
+    private boolean wasOnlineWithin(int member, long nanos) {
         return quorate.contains(member)
                 && (linked.contains(member)
-                        || nanoClock.getAsLong() - contactNanos.get(member) < UNLINKED_NANOS_MAX);
+                        || nanoClock.getAsLong() - contactNanos.get(member) < nanos);
     }
 
     private static void set(Set<Integer> members, int member, boolean isIncluded) {

@@ -31,9 +31,20 @@ class PresenceTest {
     }
 
     @Test
+    void shouldExpectQuorumOfAMemberForAMinuteBecauseItMayReachTheLeader() {
+        presence.linkChanged(2, false);
+
+        seconds += 59;
+        assertTrue(presence.mayHaveQuorum(2));
+        seconds++;
+        assertFalse(presence.mayHaveQuorum(2));
+    }
+
+    @Test
     void shouldBelieveAMemberAtOnceThatSaysItHasNoQuorum() {
         presence.announced(2, false);
 
+        assertFalse(presence.mayHaveQuorum(2));
         assertFalse(presence.isPresumedOnline(2));
     }
 

@@ -241,7 +241,7 @@ public final class ClusterMember extends ClusterOrdering {
 
     /**
      * The member to which a mutation moves a guest, since a migration continues there at once. It
-     * is 0 for other mutations, and for a member that Proxmox sees as offline.
+     * is 0 for other mutations, and for a member that has no quorum or is long gone.
      */
     private int targetOf(Mutation mutation) {
         if (!(mutation instanceof Mutation.Rename rename)) {
@@ -251,7 +251,7 @@ public final class ClusterMember extends ClusterOrdering {
         return sequencer.status().members().stream()
                 .filter(member -> member.name().equals(node))
                 .mapToInt(Member::id)
-                .filter(exchange.reports()::isPresumedOnline) // only other members are
+                .filter(exchange.reports()::mayHaveQuorum) // false for this node
                 .findFirst()
                 .orElse(0);
     }
