@@ -16,8 +16,8 @@ import org.jpmxcfs.log.model.Outcome;
 public interface Sequencer extends AutoCloseable {
     /**
      * Orders a mutation and waits until this node has applied it. Returns within a bounded time in
-     * every case: a node without quorum refuses with {@code NO_QUORUM} at once, a request that is
-     * not finished in time ends as {@code TIMED_OUT}.
+     * every case: a node that accepts no changes refuses with {@code NO_QUORUM} at once, a request
+     * that is not finished in time ends as {@code TIMED_OUT}.
      *
      * @param by author, recorded in the entry; the outcome does not depend on it
      */
@@ -36,9 +36,17 @@ public interface Sequencer extends AutoCloseable {
         return Outcome.done();
     }
 
-    /** Whether a mutation would be accepted now. */
+    /** Whether this node has quorum now. */
     default boolean isQuorate() {
         return true;
+    }
+
+    /**
+     * Whether a mutation would be accepted now. A node that has lost its quorum only because it
+     * hangs lets mutations wait.
+     */
+    default boolean acceptsChanges() {
+        return isQuorate();
     }
 
     /** Whether this node has quorum, and knows that its state is more than a second behind. */

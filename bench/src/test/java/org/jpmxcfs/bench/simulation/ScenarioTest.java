@@ -406,6 +406,47 @@ class ScenarioTest {
     }
 
     @Test
+    void shouldLetChangesWaitOnANodeThatHangsBeyondItsQuorum() {
+        for (int id = 1; id <= 3; id++) {
+            // given
+            Simulation run = Simulation.settled(6, Plan.calm(3));
+            SimulatedNode hanging = run.node(id);
+            run.runFor(SECONDS);
+
+            // when
+            long before = run.clients().submit(hanging);
+            run.runFor(MILLIS / 10);
+            hanging.pause(15 * SECONDS);
+            run.runFor(14 * SECONDS);
+            long during = run.clients().submit(hanging);
+            assertFalse(hanging.claims().isQuorate());
+            run.runFor(4 * SECONDS);
+
+            // then
+            assertTrue(run.clients().isAcknowledged(before));
+            assertTrue(run.clients().isAcknowledged(during));
+        }
+    }
+
+    @Test
+    void shouldRefuseChangesWhenANodeFindsNoLeaderAfterItHung() {
+        // given
+        Simulation run = Simulation.settled(6, Plan.calm(3));
+        SimulatedNode hanging = follower(run);
+        run.runFor(SECONDS);
+
+        // when
+        run.connectOnly();
+        hanging.pause(15 * SECONDS);
+        run.runFor(24 * SECONDS);
+        assertTrue(hanging.replica().acceptsChanges());
+        run.runFor(2 * SECONDS);
+
+        // then
+        assertFalse(hanging.replica().acceptsChanges());
+    }
+
+    @Test
     void shouldKeepLeaderWhenFollowerHearsNobody() {
         // given
         Simulation run = Simulation.settled(6, Plan.calm(3));

@@ -259,7 +259,7 @@ final class SimulatedNode
     }
 
     private void takeCall(long token, Mutation mutation, long deadlineNanos) {
-        if (!claims.isQuorate()) {
+        if (!replica.acceptsChanges()) {
             simulation.clients().refused(token);
             return;
         }

@@ -29,6 +29,7 @@ final class LeaderContact {
     private long backlogNanos; // until the messages from that pause count as read
     private long currentNanos; // when the lease begins
     private boolean hasPaused; // since then
+    private long pausedNanos; // the sum of those pauses
     private QuorumLease lease = QuorumLease.NONE;
 
     LeaderContact(int self, long nowNanos) {
@@ -38,6 +39,11 @@ final class LeaderContact {
 
     QuorumLease lease() {
         return lease;
+    }
+
+    /** How much of the lease has passed in pauses, in which no leader could be heard. */
+    long pausedNanos() {
+        return pausedNanos;
     }
 
     /**
@@ -60,6 +66,7 @@ final class LeaderContact {
             }
             backlogNanos = BACKLOG_NANOS;
             hasPaused = true;
+            pausedNanos += elapsedNanos;
         } else {
             backlogNanos -= elapsedNanos;
         }
@@ -123,6 +130,7 @@ final class LeaderContact {
             lease = new QuorumLease.Until(endNanos);
             currentNanos = atNanos;
             hasPaused &= atNanos - pausedAtNanos <= 0;
+            pausedNanos = hasPaused ? Math.min(pausedNanos, nowNanos - atNanos) : 0;
         }
     }
 }

@@ -86,7 +86,7 @@ public final class Replica {
         steppedAtNanos = nowNanos;
         Step step = new Step(nowNanos - suspendedNanos);
         contact.advance(nowNanos);
-        if (submissions.count() > 0 && !contactLease().holdsAt(nowNanos)) {
+        if (submissions.count() > 0 && !holdsWithoutPauses(contactLease())) {
             submissions.abandon(step); // before the input can renew the lease
         }
         log.trim();
@@ -174,7 +174,7 @@ public final class Replica {
     }
 
     /**
-     * How long mutations are accepted: for {@link RaftSettings#LEASE_NANOS} after the last contact
+     * How long this node has quorum: for {@link RaftSettings#LEASE_NANOS} after the last contact
      * with a leader. Elections do not affect it. Each step may change it.
      */
     public QuorumLease lease() {
@@ -206,9 +206,21 @@ public final class Replica {
                 : QuorumLease.UNLIMITED;
     }
 
-    /** Whether mutations were accepted at the time of the last step. */
+    /** Whether this node had quorum at the time of the last step. */
     public boolean isQuorate() {
         return lease().holdsAt(steppedAtNanos);
+    }
+
+    /**
+     * Whether mutations were accepted at the time of the last step: with quorum, or if only this
+     * replica's own pauses have ended it. They then wait while it looks for a leader.
+     */
+    public boolean acceptsChanges() {
+        return holdsWithoutPauses(lease());
+    }
+
+    private boolean holdsWithoutPauses(QuorumLease lease) {
+        return lease.holdsAt(steppedAtNanos - contact.pausedNanos());
     }
 
     public TermState termState() {

@@ -31,8 +31,8 @@ import org.jpmxcfs.transport.raft.wire.Message;
  * <ul>
  *   <li>An acknowledged mutation is in the journals of a majority, and this node has applied it.
  *       With {@code ALWAYS} these journals are synced up to it.
- *   <li>{@code NO_QUORUM}: this node has had no contact with a leader for 10 s, and nothing was
- *       done. Until then a mutation waits.
+ *   <li>{@code NO_QUORUM}: this node has had no contact with a leader for 10 s, not counting the
+ *       time in which it hung itself, and nothing was done. Until then a mutation waits.
  *   <li>{@code TIMED_OUT}: the outcome is unknown; the mutation may still be applied.
  *   <li>{@code BUSY}: too many mutations wait, and nothing was done.
  *   <li>{@code NO_SPACE}, {@code IO_ERROR}: this node cannot store its journal, and takes no part.
@@ -166,7 +166,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
         if (why != null && suspension.isEmpty()) {
             return Outcome.refused(why);
         }
-        if (!isQuorate()) {
+        if (!acceptsChanges()) {
             return Outcome.refused(Refusal.NO_QUORUM);
         }
         int target = targets.applyAsInt(mutation);
@@ -220,13 +220,10 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     }
 
     private Optional<Refusal> reasonToGiveUp(PendingCalls.Call call) {
-        if (quorum.isStalled()) {
-            return Optional.of(Refusal.NO_QUORUM);
-        }
         long overdueNanos = environment.nanoClock().getAsLong() - call.deadlineNanos();
         long waitedNanos = overdueNanos + config.submitNanos();
         return overdueNanos >= GRACE_NANOS || (isStopping && waitedNanos >= STOPPING_NANOS)
-                ? Optional.of(Refusal.TIMED_OUT)
+                ? Optional.of(quorum.isStalled() ? Refusal.NO_QUORUM : Refusal.TIMED_OUT)
                 : Optional.empty();
     }
 
@@ -264,6 +261,11 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
     @Override
     public boolean isQuorate() {
         return quorum.isQuorate() && suspension.isEmpty();
+    }
+
+    @Override
+    public boolean acceptsChanges() {
+        return loop.acceptsChanges() && suspension.isEmpty();
     }
 
     @Override

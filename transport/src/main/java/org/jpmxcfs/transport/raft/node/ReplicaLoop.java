@@ -72,6 +72,7 @@ final class ReplicaLoop {
     // Other threads read these.
     private volatile ReplicaStorage storage; // a restart replaces it
     private volatile Refusal refusal; // why there is no replica; null while there is one
+    private volatile boolean acceptsChanges; // as of the last step
     private volatile ClusterStatus status;
     private volatile long appliedIndex; // newest entry that readers see
 
@@ -179,6 +180,10 @@ final class ReplicaLoop {
         return refusal;
     }
 
+    boolean acceptsChanges() {
+        return acceptsChanges;
+    }
+
     /** The status that the loop has published last. */
     ClusterStatus status() {
         return status;
@@ -217,7 +222,7 @@ final class ReplicaLoop {
     }
 
     private void takeCalls() {
-        if (replica != null && replica.isQuorate()) {
+        if (replica != null && replica.acceptsChanges()) {
             step(new Input.Submitted(calls.take(numbers)));
         } else {
             calls.refuseNew(refusal == null ? Refusal.NO_QUORUM : refusal);
@@ -486,6 +491,7 @@ final class ReplicaLoop {
     }
 
     private void publishQuorum() {
+        acceptsChanges = replica != null && replica.acceptsChanges();
         if (replica == null) {
             quorum.follow(QuorumLease.NONE, QuorumLease.UNLIMITED, nanos());
         } else {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +19,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.Durability;
@@ -158,7 +161,9 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void shouldLoseQuorumAndSaySoWhileItsDiskHangs() throws Exception {
+    void shouldLoseQuorumAndLetChangesWaitWhileItsDiskHangs() throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        List<Future<Outcome>> callers = new ArrayList<>();
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             // given
             TestNode hanging = cluster.follower();
@@ -171,18 +176,23 @@ class ClusterFaultsTest {
             // when
             CompletableFuture<Void> answering = hanging.journal().hang();
             try {
-                assertEquals(Refusal.TIMED_OUT, hanging.submit("sent").refusal());
+                callers.add(threads.submit(() -> hanging.submit("with quorum")));
 
                 // then
                 await("cached modes are told", () -> quorums.contains(false));
-                assertEquals(Refusal.NO_QUORUM, hanging.submit("refused").refusal());
+                assertTrue(sequencer.acceptsChanges());
+                callers.add(threads.submit(() -> hanging.submit("without")));
                 await("it says why", () -> sequencer.trouble().orElse("").contains("disk"));
                 assertFalse(hanging.status().quorate());
             } finally {
                 answering.complete(null);
+                threads.shutdown();
+            }
+            for (Future<Outcome> caller : callers) {
+                assertTrue(caller.get().isDone());
             }
             await("quorum", sequencer::isQuorate);
-            cluster.awaitAgreement(List.of("sent"));
+            cluster.awaitAgreement(List.of("with quorum", "without"));
             assertEquals("", hanging.status().trouble());
         }
     }

@@ -134,6 +134,11 @@ public final class ReplaceableSequencer implements Sequencer {
     }
 
     @Override
+    public boolean acceptsChanges() {
+        return holds() || current.acceptsChanges();
+    }
+
+    @Override
     public boolean isBehind() {
         return current.isBehind();
     }

@@ -210,7 +210,8 @@ public class TreeOperations {
             beforeContent(file);
             return virtualFiles.open(file, caller.uid() == ROOT_UID);
         }
-        boolean isAllowed = (flags & O_WRITING) == 0 || (sequencer.isQuorate() && !isClusterId(at));
+        boolean isAllowed =
+                (flags & O_WRITING) == 0 || (sequencer.acceptsChanges() && !isClusterId(at));
         return isAllowed ? 0 : -Errnos.EACCES;
     }
 
@@ -492,7 +493,7 @@ public class TreeOperations {
                     ? Outcome.written(write.data().length)
                     : synced;
         }
-        if (!sequencer.isQuorate() || (isClusterId(at) && !removesDirectory(mutation))) {
+        if (!sequencer.acceptsChanges() || (isClusterId(at) && !removesDirectory(mutation))) {
             return Outcome.refused(Refusal.NO_QUORUM); // EACCES, and no append is repeated
         }
         Author author = authorOf(caller, at);
