@@ -2,6 +2,7 @@ package org.jpmxcfs.bench;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class ShortBenchmarksIT {
     static final String PREFIX = "BENCH ";
 
     @Test
-    void shouldMeasureEveryStageOfTheWritePath() throws RunnerException {
+    void shouldMeasureEveryStageOfTheWritePath() {
         // given
         Options shortForm =
                 new OptionsBuilder()
@@ -40,13 +41,23 @@ class ShortBenchmarksIT {
                         .build();
 
         // when
-        Collection<RunResult> results = new Runner(shortForm).run();
+        Collection<RunResult> results = run(shortForm);
 
         // then
         assertTrue(results.size() >= 5, "five stages");
         for (RunResult result : results) {
             assertTrue(result.getPrimaryResult().getScore() > 0, result::toString);
             print(result);
+        }
+    }
+
+    /** JMH's exception does not say what failed; its cause has that as suppressed exceptions. */
+    private static Collection<RunResult> run(Options options) {
+        try {
+            return new Runner(options).run();
+        } catch (RunnerException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new AssertionError(Arrays.toString(cause.getSuppressed()), e);
         }
     }
 
