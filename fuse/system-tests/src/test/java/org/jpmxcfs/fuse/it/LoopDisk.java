@@ -112,6 +112,17 @@ public final class LoopDisk implements AutoCloseable {
         freezer.onExit().join();
     }
 
+    public Path image() {
+        return image;
+    }
+
+    /** Mounts it again through another file that serves the bytes of its {@link #image}. */
+    public void remountFrom(Path served) {
+        CommandRun.of("umount", mount.toString()).requireSuccess();
+        CommandRun.of("mount", "-o", "loop,noinit_itable", served.toString(), mount.toString())
+                .requireSuccess();
+    }
+
     private void mount(String options) {
         CommandRun.of("mount", "-o", options, image.toString(), mount.toString()).requireSuccess();
     }

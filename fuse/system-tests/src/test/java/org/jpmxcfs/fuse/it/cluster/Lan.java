@@ -124,6 +124,22 @@ public final class Lan implements AutoCloseable {
             return filter("ip saddr %s drop".formatted(other.address()));
         }
 
+        /** Queues what the host sends beyond this rate, until {@link #unlimitRate}. */
+        public void limitRate(int bytesPerSecond) {
+            qdisc("add", "tbf", "rate", bytesPerSecond + "bps", "burst", "10k", "limit", "4m");
+        }
+
+        public void unlimitRate() {
+            qdisc("delete");
+        }
+
+        private void qdisc(String verb, String... arguments) {
+            List<String> command = new ArrayList<>(List.of("tc", "-n", namespace, "qdisc", verb));
+            command.addAll(List.of("dev", "e0", "root"));
+            command.addAll(List.of(arguments));
+            CommandRun.of(CommandRun.LIMIT, command).requireSuccess();
+        }
+
         private boolean filter(String rule) {
             String rules = "flush ruleset\n";
             if (!rule.isEmpty()) {

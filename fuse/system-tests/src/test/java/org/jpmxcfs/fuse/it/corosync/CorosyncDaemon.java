@@ -101,7 +101,7 @@ public final class CorosyncDaemon implements AutoCloseable {
     }
 
     /** Whether it has not ended. */
-    boolean isRunning() {
+    public boolean isRunning() {
         return process.isAlive();
     }
 
@@ -111,7 +111,7 @@ public final class CorosyncDaemon implements AutoCloseable {
     }
 
     /** The value of a key in its map; empty where it does not run or has no such key. */
-    Optional<String> value(String key) {
+    public Optional<String> value(String key) {
         List<String> command = new ArrayList<>(host.entering());
         command.addAll(List.of("corosync-cmapctl", "-g", key));
         CommandRun run = CommandRun.of(CommandRun.LIMIT, command);

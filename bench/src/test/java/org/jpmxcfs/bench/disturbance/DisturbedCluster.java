@@ -1,0 +1,163 @@
+package org.jpmxcfs.bench.disturbance;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jpmxcfs.fuse.it.LoopDisk;
+import org.jpmxcfs.fuse.it.cluster.Cluster;
+import org.jpmxcfs.fuse.it.cluster.Member;
+import org.jpmxcfs.fuse.it.corosync.CorosyncDaemon;
+import org.jpmxcfs.fuse.it.corosync.CorosyncLan;
+import org.jpmxcfs.fuse.it.corosync.GroupNode;
+import org.jpmxcfs.fuse.it.corosync.MixedCluster;
+import org.jpmxcfs.fuse.testing.Until;
+
+/** Three nodes of either program, with jumbo frames and a disk each. */
+final class DisturbedCluster implements AutoCloseable {
+    static final int NODES = 3;
+    static final int JUMBO_MTU = 9000;
+
+    private static final long DISK_BYTES = 1L << 30;
+
+    private final Closeable fixture;
+    private final List<DisturbedNode> nodes;
+    private final SlowDisks disks;
+
+    private DisturbedCluster(Closeable fixture, List<DisturbedNode> stopped) throws IOException {
+        this.fixture = fixture;
+        nodes = List.copyOf(stopped);
+        disks = new SlowDisks(nodes.stream().map(DisturbedNode::disk).toList());
+        for (DisturbedNode node : nodes) {
+            node.host().setMtu(JUMBO_MTU);
+            node.start();
+        }
+    }
+
+    static DisturbedCluster ofRaft() throws Exception {
+        Cluster raft = Cluster.of(DisturbedCluster.class, NODES, "-XX:TieredStopAtLevel=1");
+        List<DisturbedNode> nodes = new ArrayList<>();
+        for (Member member : raft.members()) {
+            member.stop();
+            nodes.add(new RaftMember(member));
+        }
+        return new DisturbedCluster(raft::close, nodes);
+    }
+
+    static DisturbedCluster ofPmxcfs() throws IOException {
+        MixedCluster peers =
+                MixedCluster.of(
+                        DisturbanceBenchmark.class,
+                        NODES,
+                        0,
+                        CorosyncLan.Transport.KNET_PROXMOX_TOKEN);
+        List<DisturbedNode> nodes = new ArrayList<>();
+        for (int id = 1; id <= NODES; id++) {
+            peers.nodes().get(id - 1).stop();
+            nodes.add(new PmxcfsMember(peers, id));
+        }
+        return new DisturbedCluster(peers::close, nodes);
+    }
+
+    List<DisturbedNode> nodes() {
+        return nodes;
+    }
+
+    /** The node so many places further on, where the first follows the last. */
+    DisturbedNode after(DisturbedNode node, int places) {
+        return nodes.get((node.number() - 1 + places) % NODES);
+    }
+
+    SlowDisks disks() {
+        return disks;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (disks) {
+            fixture.close();
+        }
+    }
+
+    private static final class RaftMember extends DisturbedNode {
+        private final Member member;
+
+        RaftMember(Member member) throws IOException {
+            super(member.host(), LoopDisk.under(member.daemon().data(), DISK_BYTES));
+            this.member = member;
+        }
+
+        @Override
+        Path path(String path) {
+            return member.path(path);
+        }
+
+        @Override
+        List<ProcessHandle> processes() throws IOException {
+            return List.of(member.daemon().process());
+        }
+
+        @Override
+        void startDaemon() throws IOException {
+            member.start();
+        }
+
+        @Override
+        void stopDaemon() throws Exception {
+            member.stop();
+        }
+
+        @Override
+        void killProcesses() throws IOException {
+            member.daemon().kill();
+        }
+    }
+
+    private static final class PmxcfsMember extends DisturbedNode {
+        private static final String NODE_ID = "runtime.votequorum.this_node_id";
+
+        private final MixedCluster peers;
+        private final GroupNode daemon;
+
+        PmxcfsMember(MixedCluster peers, int id) throws IOException {
+            super(
+                    peers.lan().host(id),
+                    LoopDisk.under(peers.lan().root(id).resolve("data"), DISK_BYTES));
+            this.peers = peers;
+            daemon = peers.nodes().get(id - 1);
+        }
+
+        @Override
+        Path path(String path) {
+            return daemon.path(path);
+        }
+
+        @Override
+        List<ProcessHandle> processes() throws IOException {
+            return peers.processes(number());
+        }
+
+        @Override
+        void startDaemon() throws IOException {
+            CorosyncDaemon corosync = daemon.corosync();
+            if (!corosync.isRunning()) {
+                corosync.start();
+                // As systemd does; pmxcfs would try again only after some seconds.
+                Until.holds("Corosync answers", () -> corosync.value(NODE_ID).isPresent());
+            }
+            daemon.start();
+        }
+
+        @Override
+        void stopDaemon() throws IOException {
+            daemon.stop();
+        }
+
+        @Override
+        void killProcesses() throws IOException {
+            daemon.corosync().kill();
+            daemon.kill();
+        }
+    }
+}

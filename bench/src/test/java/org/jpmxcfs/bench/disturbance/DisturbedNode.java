@@ -1,0 +1,93 @@
+package org.jpmxcfs.bench.disturbance;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jpmxcfs.fuse.it.LoopDisk;
+import org.jpmxcfs.fuse.it.cluster.Lan;
+import org.jpmxcfs.fuse.it.cluster.Member;
+
+/** A node of either program. Its clients rest while it is paused or has no daemon. */
+abstract class DisturbedNode {
+    private final Lan.Host host;
+    private final LoopDisk disk;
+    private final AtomicInteger daemonEnds = new AtomicInteger();
+    private volatile boolean isUp;
+
+    /** The daemon must be stopped. */
+    DisturbedNode(Lan.Host host, LoopDisk disk) {
+        this.host = host;
+        this.disk = disk;
+    }
+
+    /** A path on its mount, which is valid until the daemon ends. */
+    abstract Path path(String path);
+
+    /** The daemon, and Corosync if the node has one. */
+    abstract List<ProcessHandle> processes() throws IOException;
+
+    /** Starts what does not run, and returns when the mount answers. */
+    abstract void startDaemon() throws IOException;
+
+    abstract void stopDaemon() throws Exception;
+
+    abstract void killProcesses() throws IOException;
+
+    final int number() {
+        return host.number();
+    }
+
+    final Lan.Host host() {
+        return host;
+    }
+
+    final LoopDisk disk() {
+        return disk;
+    }
+
+    final boolean isUp() {
+        return isUp;
+    }
+
+    /** Changes before the daemon ends, so that a client can tell why its call failed. */
+    final int daemonEnds() {
+        return daemonEnds.get();
+    }
+
+    /** Reads the quorum flag as Proxmox does. */
+    final boolean isQuorate() throws IOException {
+        return Files.getPosixFilePermissions(path("local"), LinkOption.NOFOLLOW_LINKS)
+                .contains(PosixFilePermission.OWNER_WRITE);
+    }
+
+    final void start() throws IOException {
+        startDaemon();
+        isUp = true;
+    }
+
+    final void stop() throws Exception {
+        isUp = false;
+        daemonEnds.incrementAndGet();
+        stopDaemon();
+    }
+
+    final void kill() throws IOException {
+        isUp = false;
+        daemonEnds.incrementAndGet();
+        killProcesses();
+    }
+
+    final void pause() throws IOException {
+        isUp = false;
+        processes().forEach(process -> Member.signal(process, "STOP"));
+    }
+
+    final void resume() throws IOException {
+        processes().forEach(process -> Member.signal(process, "CONT"));
+        isUp = true;
+    }
+}

@@ -1,0 +1,155 @@
+package org.jpmxcfs.bench.disturbance;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.testing.Until;
+
+/** Applies one sequence to one cluster while its clients work, and checks the trees afterwards. */
+final class DisturbedRun {
+    /** Longer than HA's watchdog waits. */
+    private static final long RECOVERY_NANOS_MAX = TimeUnit.SECONDS.toNanos(75);
+
+    private static final long POLL_MILLIS = 100;
+
+    private final DisturbedCluster cluster;
+    private final ExecutorService threads;
+
+    DisturbedRun(DisturbedCluster cluster, ExecutorService threads) {
+        this.cluster = cluster;
+        this.threads = threads;
+    }
+
+    /** A cluster that has not recovered may have blocked clients, and must be closed. */
+    ClientReport apply(DisturbanceSequence sequence)
+            throws IOException, InterruptedException, ExecutionException {
+        prepareTree();
+        Observations seen = new Observations();
+        ProxmoxClients clients = new ProxmoxClients(cluster, seen);
+        List<Future<Void>> running = submit(clients.tasks());
+        boolean hasRecovered;
+        try {
+            await(submit(sequence.tasksFor(cluster)));
+            hasRecovered = awaitRecovery(seen);
+        } finally {
+            clients.stop();
+        }
+        seen.stopClocks();
+        if (!hasRecovered) {
+            return seen.report(0, false);
+        }
+        await(running);
+        return seen.report(countLost(seen), true);
+    }
+
+    private void prepareTree() throws IOException {
+        synchronizeNodes();
+        DisturbedNode first = cluster.nodes().get(0);
+        for (DisturbedNode node : cluster.nodes()) {
+            makeEmpty(first.path(ProxmoxClients.savesOf(node)));
+            makeEmpty(first.path(ProxmoxClients.guestsOf(node)));
+        }
+        for (DisturbedNode node : cluster.nodes()) {
+            write(first.path(ProxmoxClients.guest(node, node)), "cores: 1\n");
+        }
+        makeEmpty(first.path(ProxmoxClients.COUNTER_LOCK).getParent());
+        write(first.path(ProxmoxClients.COUNTER), "0");
+        write(first.path(ProxmoxClients.CONSTANT), ProxmoxClients.CONTENT);
+        synchronizeNodes();
+    }
+
+    /** A node whose own change is acknowledged has applied all changes before it. */
+    private void synchronizeNodes() {
+        for (DisturbedNode node : cluster.nodes()) {
+            Until.holds("node" + node.number() + " takes a change", () -> takesChange(node));
+        }
+    }
+
+    private static boolean takesChange(DisturbedNode node) {
+        try {
+            Files.writeString(node.path("barrier"), "node" + node.number());
+            return true;
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
+    private static boolean awaitRecovery(Observations seen) throws InterruptedException {
+        long repairedNanos = System.nanoTime();
+        while (!seen.allWorkSince(repairedNanos)) {
+            if (System.nanoTime() - repairedNanos > RECOVERY_NANOS_MAX) {
+                return false;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        return true;
+    }
+
+    /** The losses on the node that has most. */
+    private int countLost(Observations seen) throws IOException {
+        synchronizeNodes();
+        List<Integer> values = List.copyOf(seen.counterValues);
+        int repeatedValues = values.size() - (int) values.stream().distinct().count();
+        int most = 0;
+        for (DisturbedNode node : cluster.nodes()) {
+            String text = Files.readString(node.path(ProxmoxClients.COUNTER));
+            int counter = text.isEmpty() ? 0 : Integer.parseInt(text);
+            int lost = (int) values.stream().filter(value -> value > counter).count();
+            for (Map.Entry<String, String> saved : seen.savedFiles.entrySet()) {
+                lost += holds(node.path(saved.getKey()), saved.getValue()) ? 0 : 1;
+            }
+            for (DisturbedNode home : cluster.nodes()) {
+                lost += countCopiesOfGuest(node, home) == 1 ? 0 : 1;
+            }
+            most = Math.max(most, lost);
+        }
+        return repeatedValues + most;
+    }
+
+    private long countCopiesOfGuest(DisturbedNode reader, DisturbedNode home) {
+        return cluster.nodes().stream()
+                .filter(holder -> Files.exists(reader.path(ProxmoxClients.guest(home, holder))))
+                .count();
+    }
+
+    private static boolean holds(Path file, String content) throws IOException {
+        try {
+            return Files.readString(file).equals(content);
+        } catch (NoSuchFileException lost) {
+            return false;
+        }
+    }
+
+    private static void write(Path file, String content) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, content);
+    }
+
+    private static void makeEmpty(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(Files.createDirectories(directory))) {
+            for (Path entry : entries.toList()) {
+                Files.delete(entry);
+            }
+        }
+    }
+
+    private List<Future<Void>> submit(List<Callable<Void>> tasks) {
+        return tasks.stream().map(threads::submit).toList();
+    }
+
+    private static void await(List<Future<Void>> tasks)
+            throws InterruptedException, ExecutionException {
+        for (Future<Void> task : tasks) {
+            task.get();
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package org.jpmxcfs.bench.disturbance;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jpmxcfs.fuse.it.LoopDisk;
+import org.jpmxcfs.fuse.testing.Until;
+
+/**
+ * Gives the flushes of some disks a duration. The server is a process of its own: a process that is
+ * killed while it waits for a disk that it serves itself would never end.
+ */
+final class SlowDisks implements AutoCloseable {
+    private final Writer commands;
+
+    /** Remounts the disks, which must not be in use; they are numbered from 1. */
+    SlowDisks(List<LoopDisk> disks) throws IOException {
+        Path mount = Files.createDirectory(disks.get(0).image().resolveSibling("slow-disks"));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                                "-Xmx48m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "--class-path=" + System.getProperty("java.class.path"),
+                                SlowDiskServer.class.getName(),
+                                mount.toString()));
+        disks.forEach(disk -> command.add(disk.image().toString()));
+        Process server =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        commands = server.outputWriter(StandardCharsets.UTF_8);
+        Until.holds("the disks are served", () -> Files.exists(mount.resolve("1")));
+        for (int i = 0; i < disks.size(); i++) {
+            disks.get(i).remountFrom(mount.resolve(String.valueOf(i + 1)));
+        }
+    }
+
+    synchronized void setFlushMillis(int disk, int millis) throws IOException {
+        commands.write(disk + " " + millis + "\n");
+        commands.flush();
+    }
+
+    @Override
+    public void close() throws IOException {
+        commands.close();
+    }
+}
