@@ -19,10 +19,11 @@ public final class Presence {
     private static final long UNLINKED_NANOS_MAX =
             RaftSettings.LEASE_NANOS - TimeUnit.SECONDS.toNanos(2);
 
-    /** A member's lease begins with its last contact to a leader, which may be later than ours. */
+    /** Silence after which a member is taken to have no contact with a leader either. */
     private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongSupplier nanoClock;
+    private final long startNanos;
     private final Set<Integer> linked = ConcurrentHashMap.newKeySet();
     private final Set<Integer> quorate = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> contactNanos = new ConcurrentHashMap<>(); // the last one
@@ -33,6 +34,7 @@ public final class Presence {
 
     public Presence(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
+        this.startNanos = nanoClock.getAsLong();
     }
 
     public void linkChanged(int member, boolean isUp) {
@@ -66,18 +68,22 @@ public final class Presence {
      * told, which must not notice a short stall.
      */
     public boolean isPresumedOnline(int member) {
-        return wasOnlineWithin(member, UNLINKED_NANOS_MAX);
-    }
-
-    /** Whether a member may still claim quorum, although it may be shown as offline. */
-    public boolean mayHaveQuorum(int member) {
-        return wasOnlineWithin(member, GONE_NANOS);
-    }
-
-    private boolean wasOnlineWithin(int member, long nanos) {
         return quorate.contains(member)
-                && (linked.contains(member)
-                        || nanoClock.getAsLong() - contactNanos.get(member) < nanos);
+                && (linked.contains(member) || silentNanos(member) < UNLINKED_NANOS_MAX);
+    }
+
+    /**
+     * Whether a member may claim quorum. Without a link, this node cannot know: the member may be
+     * or reach a leader, whatever it has announced.
+     */
+    public boolean mayHaveQuorum(int member) {
+        return linked.contains(member)
+                ? quorate.contains(member)
+                : silentNanos(member) < GONE_NANOS;
+    }
+
+    private long silentNanos(int member) {
+        return nanoClock.getAsLong() - contactNanos.getOrDefault(member, startNanos);
     }
 
     private static void set(Set<Integer> members, int member, boolean isIncluded) {

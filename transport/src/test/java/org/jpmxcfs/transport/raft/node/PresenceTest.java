@@ -41,6 +41,15 @@ class PresenceTest {
     }
 
     @Test
+    void shouldExpectQuorumOfAMemberThatItHasNotHeardSinceItsStart() {
+        Presence started = new Presence(() -> TimeUnit.SECONDS.toNanos(seconds));
+
+        assertTrue(started.mayHaveQuorum(2));
+        seconds += 60;
+        assertFalse(started.mayHaveQuorum(2));
+    }
+
+    @Test
     void shouldBelieveAMemberAtOnceThatSaysItHasNoQuorum() {
         presence.announced(2, false);
 

@@ -251,7 +251,10 @@ public final class ClusterMember extends ClusterOrdering {
         return sequencer.status().members().stream()
                 .filter(member -> member.name().equals(node))
                 .mapToInt(Member::id)
-                .filter(exchange.reports()::mayHaveQuorum) // false for this node
+                .filter(
+                        id ->
+                                id != identity.link().nodeId()
+                                        && exchange.reports().mayHaveQuorum(id))
                 .findFirst()
                 .orElse(0);
     }
