@@ -53,7 +53,7 @@ enum SabotageKind {
             "a follower acknowledges entries that the leader did not compare",
             "CCF#6016",
             "transport.raft.core.Follower",
-            "recordMatch(Math.max(log.committedIndex(), prev + append.entries().size()));",
+            "recordMatch(Math.max(log.committedIndex(), received));",
             "recordMatch(log.lastIndex());",
             ClusterScenario.RANDOM,
             200),
@@ -264,6 +264,15 @@ enum SabotageKind {
             "return 1;",
             ClusterScenario.SLOW_MAJORITY,
             20),
+
+    ONE_WINDOW_FOR_EACH_SYNC(
+            "a follower gets only one window of entries for each sync",
+            "own rule",
+            "transport.raft.core.Leader",
+            "peer.received(reply.prevIndex(), step.nowNanos);",
+            "",
+            ClusterScenario.SLOW_FOLLOWER,
+            1),
 
     MOVE_ANSWERED_AT_ONCE(
             "a move is answered before its target has applied it",

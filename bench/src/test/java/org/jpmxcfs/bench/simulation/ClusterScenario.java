@@ -79,6 +79,9 @@ public enum ClusterScenario implements LongConsumer {
     /** Syncs and messages of a majority take up to seconds, and the others fail. */
     SLOW_MAJORITY(Liveness::play),
 
+    /** Each sync of one follower takes seconds, while the others are fast and busy. */
+    SLOW_FOLLOWER(Outages::playSlowFollower),
+
     /** Networks and disks stall for longer than the quorum lasts. */
     LONG_STALL(Outages::playLong),
 

@@ -55,6 +55,24 @@ final class Outages {
         Violation.unless(refused == 0, "%d changes are refused with slow syncs", refused);
     }
 
+    /** More than a window of changes arrives during each sync of one follower. It keeps up. */
+    static void playSlowFollower(long seed) {
+        Simulation run = Simulation.settled(seed, Plan.calm(3));
+        run.runFor(SECONDS);
+        run.expectSteady();
+        SimulatedNode follower = run.node(run.leader().id() % 3 + 1);
+        follower.slowSync(new SplittableRandom(seed).nextLong(2 * SECONDS, 5 * SECONDS));
+        for (int round = 0; round < 8; round++) {
+            run.submitMany(50);
+            long token = run.clients().submit(follower);
+            run.runUntil(
+                    "the slow follower saves",
+                    2 * SECONDS,
+                    () -> run.clients().isAcknowledged(token));
+        }
+        run.settle();
+    }
+
     /** Stalls around and beyond the end of the quorum. */
     static void playLong(long seed) {
         Outages outages = new Outages(seed);

@@ -41,6 +41,11 @@ class SimulationTest {
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SLOW_MAJORITY);
     }
 
+    @Test
+    void shouldKeepAFollowerWithASlowDiskUpWithAFastMajority() {
+        Seeds.play(FIRST, SEEDS / 50, ClusterScenario.SLOW_FOLLOWER);
+    }
+
     /**
      * 735: a leader that was removed while it was elected, and could not make itself a voter.
      * 110453: a fault of the simulation that came after all were healed, and took a request along.

@@ -72,12 +72,16 @@ final class Follower {
             return;
         }
         appendMissing(append.entries(), step);
-        recordMatch(Math.max(log.committedIndex(), prev + append.entries().size()));
+        long received = prev + append.entries().size();
+        recordMatch(Math.max(log.committedIndex(), received));
         leaderStored = append.stored();
         learnCommitted(append.committed(), step);
         concludeCommitted();
         if (durableMatch() == matched()) {
             reply(from, prev, true, durableMatch(), 0, step);
+        } else if (received < append.lastIndex()) {
+            // A reply follows the sync, but the leader has more, and its window may be full.
+            reply(from, received, true, durableMatch(), 0, step);
         }
         recoveryDoubt.caughtUp(durableMatch(), step);
     }

@@ -415,6 +415,7 @@ final class Leader {
                     peer,
                     isPossible(reply.index()) ? reply.index() : reply.prevIndex(),
                     step);
+            peer.received(reply.prevIndex(), step.nowNanos);
         } else {
             long hint = log.newestWithTermUpTo(reply.indexTerm(), reply.index());
             peer.refused(reply.prevIndex(), hint);

@@ -105,14 +105,23 @@ final class Progress {
             matchIndex = index;
             progressNanos = nowNanos;
         }
-        if (mode == Mode.PROBE && matchIndex >= nextIndex - 1) { // the journals agree there
+        received(matchIndex, nowNanos);
+        nextIndex = Math.max(nextIndex, matchIndex + 1);
+    }
+
+    /**
+     * The peer has the entries up to {@code index}, perhaps not synced. They leave the window, or a
+     * slow disk would get only one window for each sync, and never catch up with a fast majority.
+     */
+    void received(long index, long nowNanos) {
+        if (mode == Mode.PROBE && index >= nextIndex - 1) { // the journals agree there
             mode = Mode.PIPELINE;
             nextIndex = flights.isEmpty() ? nextIndex : flights.peekLast().lastIndex() + 1;
         }
-        while (!flights.isEmpty() && flights.peekFirst().lastIndex() <= matchIndex) {
+        while (!flights.isEmpty() && flights.peekFirst().lastIndex() <= index) {
             flightBytes -= flights.removeFirst().bytes();
+            progressNanos = nowNanos;
         }
-        nextIndex = Math.max(nextIndex, matchIndex + 1);
     }
 
     /** The entry at {@code prevIndex} was not there; those up to {@code hint} may agree. */

@@ -61,7 +61,8 @@ public sealed interface Message {
      * Answers {@link Append}.
      *
      * @param accepted whether the entry before the sent ones was there
-     * @param prevIndex as in the request
+     * @param prevIndex if accepted, an entry of the leader that the sender has, perhaps not synced;
+     *     otherwise as in the request
      * @param index if accepted, index up to which the sender's journal durably equals the leader's;
      *     otherwise the newest index that may
      * @param indexTerm if refused, term of the sender's entry at {@code index}

@@ -55,14 +55,35 @@ class FollowerTest {
     @ValueSource(ints = {3, 4})
     void shouldReplaceEntriesFromTheFirstThatDiffersAndAnswerAfterTheSync(int first) {
         // when
-        node.takeWithoutSync(
-                new Input.Received(LEADER, append(first - 1, first - 2, 0, entry(first, 3))));
+        Message newest =
+                new Message.Append(
+                        3, first - 1, first - 2, 0, first, 0, 0, List.of(entry(first, 3)));
+        node.takeWithoutSync(new Input.Received(LEADER, newest));
 
         // then
         assertEquals(List.of("ballot", "truncate", "append"), node.effects);
         node.sync();
         assertEquals(first, reply().index());
         assertEquals(first, node.journal.lastKey());
+    }
+
+    @Test
+    void shouldReportUnsyncedEntriesAsReceivedButNotAsStoredIfTheLeaderHasMore() {
+        node.takeWithoutSync(new Input.Received(LEADER, append(4, 2, 0, entry(5, 3), entry(6, 3))));
+
+        assertEquals(
+                new Message.AppendReply(3, true, 6, 4, 0, SELF_INCARNATION, false, 0), reply());
+    }
+
+    /** Leaders of all versions count prevIndex as stored if the index exceeds their journal. */
+    @Test
+    void shouldNotConfirmSentEntriesWhenItHasCommittedMoreThanTheLeaderHas() {
+        node.receive(LEADER, new Message.Append(2, 4, 2, 4, 4, 0, 0, List.of()));
+
+        node.receive(LEADER, new Message.Append(2, 2, 1, 0, 3, 0, 0, List.of(entry(3, 2))));
+
+        assertEquals(
+                new Message.AppendReply(2, true, 2, 4, 0, SELF_INCARNATION, false, 4), reply());
     }
 
     @Test

@@ -223,6 +223,27 @@ class LeaderTest {
         assertEquals(1, node.sentOne(2, Message.Append.class).entries().size());
     }
 
+    /** An older follower answers only when it has synced, with the index before the entries. */
+    @ParameterizedTest(name = "received up to {0}, synced up to {1}")
+    @CsvSource({"4, 4, 0", "5, 4, 1", "6, 4, 2", "4, 5, 1", "5, 6, 2"})
+    void shouldSendMoreForWhatWasReceivedButCommitOnlyWhatWasSynced(
+            long received, long synced, int sentCount) {
+        // given a full window with the entries 5 and 6, and three more
+        int bytes = Weight.of(entry(1, 1));
+        RaftSettings small = new RaftSettings(bytes, 10, 2 * bytes, 10_000, 10_000, 10, 10);
+        node = new DrivenReplica(small, Doubt.NONE, members(2), 1, 1, 2).elected();
+        node.acknowledgedBy(2).submit(1, 2, 3, 4, 5);
+
+        // when
+        node.receive(
+                2,
+                new Message.AppendReply(3, true, received, synced, 0, PEER_INCARNATION, false, 0));
+
+        // then
+        assertEquals(sentCount, node.sent(2, Message.Append.class).size());
+        assertEquals(synced, node.committedIndex());
+    }
+
     @Test
     void shouldHaveQuorumOnlyOnceTheEntryThatOpensItsTermIsApplied() {
         node = new DrivenReplica(members(3));

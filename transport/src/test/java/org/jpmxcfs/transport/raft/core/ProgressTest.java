@@ -40,6 +40,17 @@ class ProgressTest {
     }
 
     @Test
+    void shouldEndItsProbeBeforeThePeerHasSynced() {
+        progress.sent(260, 30, 0);
+
+        progress.received(260, 1);
+
+        assertTrue(progress.isReady(30));
+        assertEquals(261, progress.nextIndex);
+        assertEquals(0, progress.matchIndex);
+    }
+
+    @Test
     void shouldSendUntilWindowIsFullAndAgainWhenAnswered() {
         progress.sent(257, 0, 0);
         progress.accepted(257, 1);
