@@ -292,6 +292,24 @@ enum SabotageKind {
             ClusterScenario.SILENT_TARGET,
             5),
 
+    APPEND_FROM_AN_OLD_TREE(
+            "an append gets its offset from a tree that lacks an earlier one",
+            "own rule",
+            "transport.raft.node.PipelinedArbiter",
+            "if (isOutdated) {",
+            "if (false) {",
+            ClusterScenario.RANDOM,
+            5),
+
+    APPEND_OVER_AN_EARLIER_TERM(
+            "an append overwrites one that an earlier leader has ordered",
+            "own rule",
+            "transport.raft.node.PipelinedArbiter",
+            "|| terms.applyAsLong(applied) != terms.applyAsLong(lastIndex.getAsLong())",
+            "",
+            ClusterScenario.RANDOM,
+            50),
+
     OLD_TREE_SERVED(
             "a member serves reads though it knows that it is behind",
             "own rule",

@@ -1,5 +1,6 @@
 package org.jpmxcfs.bench.simulation;
 
+import org.jpmxcfs.fuse.cluster.ordering.TreeState;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -12,8 +13,11 @@ import org.jpmxcfs.transport.seeds.Violation;
 
 /** The real tree of one node, on a store in memory. */
 final class AppliedTree {
-    /** The one file that clients write to. */
+    /** The file that clients overwrite. */
     static final String FILE = "f";
+
+    /** The file that clients only append to. */
+    static final Location APPENDED = Location.of("a");
 
     private static final long CACHE_BYTES = 1 << 10; // so small that contents are read back
 
@@ -30,7 +34,8 @@ final class AppliedTree {
     static FakeStore founded() {
         FakeStore store = new FakeStore();
         Tree tree =
-                new TreeLoader().applied(-1, 0).load(store, new LockTable(() -> 0), CACHE_BYTES);
+                new TreeLoader().applied(-2, 0).load(store, new LockTable(() -> 0), CACHE_BYTES);
+        tree.apply(new Entry(-1, 0, 0, 0, 0, new Mutation.Create(APPENDED)));
         tree.apply(new Entry(0, 0, 0, 0, 0, new Mutation.Create(Location.of(FILE))));
         store.store(tree.drainChanges());
         return store;
@@ -51,6 +56,15 @@ final class AppliedTree {
                 entry.index(),
                 tree.version(),
                 before);
+    }
+
+    /** Completes a request as a leader does. */
+    Mutation decide(Mutation request) {
+        return TreeState.decide(tree, request);
+    }
+
+    long appendedSize() {
+        return tree.find(APPENDED).size();
     }
 
     /** Equal on all nodes after the same entry. */

@@ -10,6 +10,7 @@ import org.jpmxcfs.log.model.Mutation;
 final class Clients {
     private static final long SECOND = 1_000_000_000L;
     private static final long ANSWER_NANOS_MAX = 30 * SECOND;
+    private static final int APPEND_ONE_OF = 5;
 
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -34,7 +35,11 @@ final class Clients {
         SimulatedNode node = simulation.node(1 + random.nextInt(simulation.nodeCount()));
         if (node.isUp() && !node.isPaused()) {
             for (int i = random.nextInt(8) == 0 ? 20 : 1; i > 0; i--) {
-                submit(node);
+                if (random.nextInt(APPEND_ONE_OF) == 0) {
+                    submit(node, AppliedTree.APPENDED, Mutation.Write.AT_END, 1);
+                } else {
+                    submit(node);
+                }
             }
         }
         simulation.after(1 + random.nextLong(60_000_000L), this::work);
@@ -42,10 +47,12 @@ final class Clients {
 
     /** Submits one mutation; its token. */
     long submit(SimulatedNode node) {
+        return submit(node, Location.of(AppliedTree.FILE), 0, random.nextInt(2000));
+    }
+
+    private long submit(SimulatedNode node, Location at, long offset, int size) {
         long token = ++lastToken;
-        Mutation mutation =
-                new Mutation.Write(
-                        Location.of(AppliedTree.FILE), 0, new byte[random.nextInt(2000)]);
+        Mutation mutation = new Mutation.Write(at, offset, new byte[size]);
         node.submit(token, mutation, simulation.now() + ANSWER_NANOS_MAX);
         return token;
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.raft.core.Replica;
 import org.jpmxcfs.transport.raft.core.Role;
 import org.jpmxcfs.transport.seeds.Violation;
@@ -176,6 +177,20 @@ final class Oracle {
             }
         }
         checkState(id, entry.index(), checksum);
+    }
+
+    /** An append that takes effect begins at the end of its file, and so overwrites none. */
+    void applying(Entry entry, long appendedSize) {
+        if (!isBlind
+                && entry.mutation() instanceof Mutation.Write write
+                && write.at().equals(AppliedTree.APPENDED)) {
+            Violation.unless(
+                    write.offset() == appendedSize,
+                    "append: entry %d writes at %d, and the file ends at %d",
+                    entry.index(),
+                    write.offset(),
+                    appendedSize);
+        }
     }
 
     void installed(int id, long index, long checksum) {

@@ -27,6 +27,7 @@ import org.jpmxcfs.transport.raft.core.RequestNumbers;
 import org.jpmxcfs.transport.raft.core.Source;
 import org.jpmxcfs.transport.raft.core.Step;
 import org.jpmxcfs.transport.raft.core.Submission;
+import org.jpmxcfs.transport.raft.node.PipelinedArbiter;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.jpmxcfs.transport.seeds.Violation;
@@ -169,7 +170,11 @@ final class SimulatedNode
                         simulation.plan().settings(),
                         recovery,
                         this,
-                        this,
+                        new PipelinedArbiter(
+                                this,
+                                () -> state.index(),
+                                () -> replica.log().lastIndex(),
+                                index -> replica.log().termAt(index)),
                         random,
                         simulation.now());
         claims = new Claims(simulation, this);
@@ -422,6 +427,9 @@ final class SimulatedNode
 
     private void apply(Entry entry, long requestId) {
         boolean effective = state.apply(entry);
+        if (effective) {
+            simulation.oracle().applying(entry, tree.appendedSize());
+        }
         tree.apply(entry, effective);
         simulation.oracle().applied(id, entry, effective, checksum());
         if (requestId != 0) {
@@ -523,7 +531,7 @@ final class SimulatedNode
 
     @Override
     public Mutation decide(Mutation request) {
-        return request;
+        return tree.decide(request);
     }
 
     @Override

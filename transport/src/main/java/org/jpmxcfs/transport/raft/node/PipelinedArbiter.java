@@ -22,7 +22,7 @@ import org.jpmxcfs.transport.raft.core.Arbiter;
  * <p>So no entry needs a condition, and all versions apply the journal alike. Belongs to the loop
  * thread.
  */
-final class PipelinedArbiter implements Arbiter {
+public final class PipelinedArbiter implements Arbiter {
     /** Every version refuses to set the time of the root. */
     private static final Mutation REFUSED = new Mutation.SetMtime(Location.of(""), 1);
 
@@ -38,7 +38,7 @@ final class PipelinedArbiter implements Arbiter {
     private final Map<String, Long> renamed = new HashMap<>();
     private long anyPathIndex; // of the newest entry whose paths are unknown
 
-    PipelinedArbiter(
+    public PipelinedArbiter(
             Arbiter state,
             LongSupplier appliedIndex,
             LongSupplier lastIndex,

@@ -45,7 +45,10 @@ public class TreeState implements ReplicatedState {
      */
     @Override
     public Mutation decide(Mutation asked) {
-        Tree tree = materializer.tree();
+        return decide(materializer.tree(), asked);
+    }
+
+    public static Mutation decide(Tree tree, Mutation asked) {
         Mutation request = asked.relocated(at -> byPath(tree, at));
         if (request instanceof Mutation.SetMtime set && set.mtime() == 0) {
             return Optional.ofNullable(tree.find(set.at()))
