@@ -47,7 +47,7 @@ final class PeerLink {
     private List<PeerPath> paths = List.of(); // in the order of priority
     private PeerPath valuePath; // has all published values; null while no path is open
     private boolean isSinglePath; // the peer closes one connection when it accepts another
-    private boolean knowsReceipts; // as of its newest connection
+    private boolean knowsReceipts = true; // until a connection shows an older version
     private boolean hasIncarnation;
     private long incarnation; // random number of the newest start
     private long roundTripNanos;

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.List;
 import javax.net.ssl.SSLServerSocket;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
+import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.Test;
 
 /** A node of this version and one that speaks another protocol, or cannot read every message. */
@@ -65,6 +67,35 @@ class OtherVersionTest {
             assertTrue(log.count("no link to node2") <= 4, "the log is flooded");
             assertTrue(one.changes.size() <= 6, "up and down: " + one.changes);
         }
+    }
+
+    @Test
+    void shouldNotBeWaitedForIfItCannotConfirmAppliedEntries() throws IOException {
+        try (SSLServerSocket server = RawTls.listen(other);
+                TestNode one = new TestNode(cluster.identity(1))) {
+            one.connect(memberAt(server.getLocalPort()));
+            try (RawLink older = RawLink.welcomed(server, cluster.id)) {
+                older.read(); // a ping
+
+                assertEquals(List.of(new Message.AppliedReply(3, 7)), localAnswers(one));
+            }
+        }
+    }
+
+    @Test
+    void shouldBeWaitedForWhileItsVersionIsUnknown() throws IOException {
+        try (TestNode one = new TestNode(cluster.identity(1))) {
+            one.connect(memberAt(9));
+
+            assertEquals(List.of(), localAnswers(one));
+        }
+    }
+
+    /** Asks node2 for a receipt, and returns what the links answer in its place. */
+    private static List<Message> localAnswers(TestNode node) {
+        node.send(2, new Message.AppliedQuery(3, 7));
+        node.onLoop(() -> {}); // runs after such an answer
+        return node.received.stream().map(TestNode.Received::message).toList();
     }
 
     private static Member memberAt(int port) {
