@@ -141,6 +141,7 @@ final class TestCluster implements AutoCloseable {
         for (TestNode node : nodes) {
             if (node.isUp()) {
                 node.kill();
+                node.sequencer().close(); // waits for the threads that still write files
             }
         }
         network.clock().close();
