@@ -6,12 +6,19 @@
 TMPDIR=$(mktemp -d --tmpdir jpmxcfs-bench.XXXXXX)
 export TMPDIR
 
+# A process shows no environment during its exec, so one search without a result is not enough.
 clear_up() {
-    local found
-    while found=$(processes) && [[ -n $found ]]; do
-        # The words are numbers.
-        # shellcheck disable=SC2086
-        kill -9 $found || true
+    local found empty=0
+    while ((empty < 3)); do
+        found=$(processes)
+        if [[ -n $found ]]; then
+            empty=0
+            # The words are numbers.
+            # shellcheck disable=SC2086
+            kill -9 $found || true
+        else
+            empty=$((empty + 1))
+        fi
         sleep 0.1
     done 2>/dev/null
     rm -rf --one-file-system "$TMPDIR"
