@@ -217,7 +217,7 @@ final class Leader {
             committedAtHeartbeat = log.committedIndex();
             long silentNanos = -log.membership().reachedByMajority(id -> -silentNanos(id, now));
             if (silentNanos >= timeoutNanos()) {
-                timeouts.suspect(termState.term());
+                timeouts.steppedDown();
                 termState.loseLeader(Role.FOLLOWER, now);
                 end();
                 return;

@@ -24,6 +24,7 @@ final class Timeouts {
     private int silenceFactor = 1;
     private long calmSinceNanos;
     private long suspectedTerm = NONE; // in which a silence has timed out
+    private boolean hasSteppedDown; // and no leader was found since
 
     private int electionFactor = 1;
     private boolean isElecting; // no leader of the present term was heard
@@ -35,9 +36,14 @@ final class Timeouts {
         return silenceFactor;
     }
 
-    /** The leader of this term, or its majority, was silent for too long. */
+    /** The leader of this term was silent for too long. */
     void suspect(long term) {
         suspectedTerm = term;
+    }
+
+    /** The majority of this leader was silent for too long; only its re-election refutes that. */
+    void steppedDown() {
+        hasSteppedDown = true;
     }
 
     /** A message between a leader and a follower has arrived; it may refute a suspicion. */
@@ -50,6 +56,9 @@ final class Timeouts {
 
     /** The votes for this node took so long, and the first answers to it as a leader may, too. */
     void elected(long roundTripNanos, long nowNanos) {
+        if (hasSteppedDown) {
+            lengthen(nowNanos);
+        }
         while (silenceFactor < SILENCE_FACTOR_MAX
                 && 2 * roundTripNanos > silenceFactor * RaftSettings.ELECTION_NANOS_MAX) {
             lengthen(nowNanos);
@@ -92,6 +101,9 @@ final class Timeouts {
     void leaderFound() {
         isElecting = false;
         electionFactor = 1;
+        // What the nodes of an earlier term say from now on was held up by a partition.
+        suspectedTerm = NONE;
+        hasSteppedDown = false;
     }
 
     /** How much longer an election may take, if other disks are about as slow as this one. */

@@ -87,6 +87,41 @@ class TimeoutsTest {
     }
 
     @Test
+    void shouldNotWaitLongerBecauseAReplacedLeaderReturns() {
+        hearLeader(2, 1);
+        timeToPreVote();
+        node.receive(3, new Message.VoteRequest(2, 1, 1, false, false));
+        hearLeader(3, 2);
+
+        hearLeader(2, 1);
+        hearLeader(3, 2);
+
+        assertEquals(TIMEOUT_NANOS, timeToPreVote());
+    }
+
+    @Test
+    void shouldNotWaitLongerAfterItWasReplacedAsLeader() {
+        node.elected();
+        timeToPreVote();
+
+        node.acknowledge(2, node.lastIndex());
+        hearLeader(3, node.term() + 1);
+
+        assertEquals(TIMEOUT_NANOS, timeToPreVote());
+    }
+
+    @Test
+    void shouldWaitLongerAfterItSteppedDownAndWasElectedAgain() {
+        node.elected();
+        standForElection();
+        grant(false, node.term());
+
+        hearLeader(3, node.term() + 1);
+
+        assertEquals(2 * TIMEOUT_NANOS, timeToPreVote());
+    }
+
+    @Test
     void shouldRenewNoLeaseWhileItWaitsLongerForItsMajority() {
         standForElection();
         node.pass(SECOND);
