@@ -48,6 +48,7 @@ public class TreeState implements ReplicatedState {
         return decide(materializer.tree(), asked);
     }
 
+    /** What {@link #decide(Mutation)} orders if the state is this tree. */
     public static Mutation decide(Tree tree, Mutation asked) {
         Mutation request = asked.relocated(at -> byPath(tree, at));
         if (request instanceof Mutation.SetMtime set && set.mtime() == 0) {
