@@ -77,7 +77,7 @@
     let html = plan.settings.length ? paragraph("These settings are set back:") + settingsHtml(plan.settings) : "";
     if (plan.forRoot.length) {
       html += paragraph("Only root can set these back:") + settingsHtml(plan.forRoot);
-      html += paragraph(`As root on ${plan.source}, this undoes the whole change:`);
+      html += paragraph(`As root on ${plan.source}, this sets all of them back:`);
       html += `<pre>${escaped(plan.command)}</pre>`;
     }
     return html + plan.notes.map(paragraph).join("") || paragraph("No setting has to be set back.");
@@ -213,9 +213,20 @@
     Ext.Msg.alert(title, remarks.map(paragraph).join(""));
   }
 
+  // The dialog also shows a refusal, because a part of the change may still be undone.
   async function previewUndo(row, source, afterwards) {
-    const askPlan = () => askHistory(`/guests/${row.guest}/undo`, { change: row.number, source });
-    const plan = await askPlan();
+    const names = row.choices ?? []; // an older daemon offers none
+    const chosen = new Set(names);
+    let preview;
+    const checkbox = (name) => ({
+      boxLabel: escaped(name),
+      checked: true,
+      handler(box, isChecked) {
+        chosen[isChecked ? "add" : "delete"](name);
+        return showPlan();
+      },
+    });
+    const choices = { xtype: "checkboxgroup", fieldLabel: "Settings to undo", labelAlign: "top", columns: 3 };
     const dialog = Ext.create("Ext.window.Window", {
       title: escaped(`Undo change ${nameOf(row)} of ${row.object}`),
       modal: true,
@@ -223,17 +234,43 @@
       maxHeight: 600,
       scrollable: true,
       bodyPadding: "0 12 12 12",
-      html: previewHtml(plan),
+      layout: "anchor",
+      items: [
+        { ...choices, margin: "8 0 0 0", hidden: names.length < 2, items: names.map(checkbox) },
+        { xtype: "component", itemId: "preview" },
+      ],
       buttons: [
-        { text: gettext("Undo"), disabled: !plan.requests.length, handler: confirmed },
+        { text: gettext("Undo"), itemId: "confirm", disabled: true, handler: confirmed },
         { text: gettext("Cancel"), handler: () => dialog.close() },
       ],
     });
+    await showPlan();
     dialog.show();
+
+    async function showPlan() {
+      const only = chosen.size < names.length && { only: names.filter((name) => chosen.has(name)).join(",") };
+      const askPlan = () => askHistory(`/guests/${row.guest}/undo`, { change: row.number, source, ...only });
+      const asked = (preview = { askPlan });
+      dialog.down("#confirm").setDisabled(true);
+      let html = paragraph("Choose a setting.");
+      if (chosen.size || !only) {
+        try {
+          asked.plan = await askPlan();
+          html = previewHtml(asked.plan);
+        } catch (error) {
+          html = paragraph(error.message);
+        }
+      }
+      // The user may have chosen again, or closed the dialog.
+      if (asked === preview && !dialog.destroyed) {
+        dialog.down("#preview").setHtml(html);
+        dialog.down("#confirm").setDisabled(!asked.plan?.requests.length);
+      }
+    }
 
     async function confirmed() {
       dialog.setLoading(true);
-      const remarks = await carryOut(plan, askPlan).catch((error) => [error.message]);
+      const remarks = await carryOut(preview.plan, preview.askPlan).catch((error) => [error.message]);
       dialog.close();
       afterwards();
       if (remarks.length) {

@@ -27,6 +27,7 @@ sub optional {
 
 my %GUEST = (vmid => { type => 'integer', minimum => 1, maximum => 999_999_999, description => 'The guest.' });
 my %CHANGE = (change => { type => 'integer', minimum => 1, maximum => 1 << 53, description => 'Its number.' });
+my %ONLY = (only => optional('string', 'Only these settings, with commas.', pattern => '[^,]+(,[^,]+)*'));
 my %NODE = (node => { type => 'string', format => 'pve-node', description => 'The node.' });
 my %FILTERS = (
     user => optional('string', 'A part of the name of the user.', maxLength => 128),
@@ -205,12 +206,16 @@ add_route(
     path => 'guests/{vmid}/undo',
     description => "The requests to the guest's route 'config' that would undo a change. Nothing is changed.",
     needs => ['/vms/{vmid}', ['VM.Audit']],
-    takes => { %GUEST, %CHANGE },
+    takes => { %GUEST, %CHANGE, %ONLY },
     code => sub {
         my ($guest, $change) = map { 0 + $_ } @{ $_[0] }{qw(vmid change)};
-        my $user = user_for_guest($guest);
-        my $plan =
-            Jpmxcfs::Daemon::ask({ request => 'tab-undo', user => $user, guest => 0 + $guest, change => $change });
+        my @only = split /,/, $_[0]{only} // '';
+        my %request = (user => user_for_guest($guest), guest => 0 + $guest, change => $change, only => \@only);
+        my $plan = Jpmxcfs::Daemon::ask({ request => 'tab-undo', %request });
+        # An older daemon ignores the choice, and plans the whole undo.
+        if (@only && !$plan->{only}) {
+            Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs undoes only whole changes; upgrade it');
+        }
         return $plan if !$plan->{undone};
         return Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, $plan->{notes}[0], errors => { undone => 1 });
     },

@@ -95,10 +95,15 @@ Object.assign(window, {
     Msg: { alert: (title, html) => show(title, html) },
     create(type, config) {
       dialogs.push(config);
-      const grid = config.items;
+      const grid = config.items?.columns && config.items;
       const open = () =>
-        grid ? showRows(grid.columns, grid.store.data) : show("dialog", `${config.title}|${config.html}`);
-      return { show: open, close() {}, setLoading() {} };
+        grid ? showRows(grid.columns, grid.store.data) : show("dialog", `${config.title}|${config.html ?? boxes()}`);
+      const boxes = () => (config.items[0].hidden ? "" : config.items[0].items.map((box) => box.boxLabel));
+      const down = (selector) => ({
+        setHtml: (html) => show(selector, html),
+        setDisabled: (disabled) => disabled || log(`${selector} is enabled`),
+      });
+      return { show: open, down, close() {}, setLoading() {} };
     },
   },
   Proxmox: {

@@ -58,6 +58,21 @@
   const late = { status: 409, message: "no answer in time" };
   await step("unchecked undo", [null, { digest: "d2" }, null, late, [], page(0)], confirm);
   await step("refused undo", [{ status: 403, message: HTML }, [], page(0)], confirm);
+  const conflict = { status: 409, message: `cores was changed again, by ${HTML}` };
+  await step("the whole change is refused", [page(0, { ...undoable, choices: ["cores", HTML, "net1"] })], () =>
+    grid.press("reload"),
+  );
+  await step("its dialog", [conflict], () => {
+    grid.select(0);
+    grid.press("undo");
+  });
+  const choose = (index, isChecked) => dialogs[1].items[0].items[index].handler(undefined, isChecked);
+  const part = { ...plan, settings: [{ name: "net1", before: "e1000" }], requests: [{ delete: "net1" }], forRoot: [] };
+  await step("nothing is chosen, and earlier plans come late", [plan, plan], () => {
+    [0, 1, 2].forEach((index) => choose(index, false));
+  });
+  await step("one setting is chosen", [part], () => choose(2, true));
+  await step("undo of that setting", [null, undone, [], page(0)], dialogs[1].buttons[0].handler);
   const blame = [
     { name: HTML, value: HTML, number: 7, changeName: "kqzmtwbr", time: 1, user: HTML },
     { name: "cores", value: "2", number: 0, changeName: "", time: 0, user: "" },

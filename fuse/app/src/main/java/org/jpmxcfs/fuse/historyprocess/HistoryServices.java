@@ -155,7 +155,9 @@ final class HistoryServices {
                 TabRequests.ListBlame.class, request -> tab.blame(request.user(), request.guest()));
         handlers.answer(
                 TabRequests.PlanUndo.class,
-                request -> tab.undo(request.user(), request.guest(), request.change()));
+                request ->
+                        tab.undo(
+                                request.user(), request.guest(), request.change(), request.only()));
         handlers.answer(
                 TabRequests.ListFindings.class,
                 request ->

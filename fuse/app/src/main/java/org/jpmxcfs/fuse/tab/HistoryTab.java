@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
@@ -80,9 +80,15 @@ public record HistoryTab(
                 });
     }
 
-    /** Plans to undo what a change did to the configuration of a guest. */
-    public TabUndo undo(TabUser user, long guest, long number) throws IOException {
-        return read(reader -> plan(reader, user, present(reader.view(), user, guest), number));
+    /**
+     * Plans to undo what a change did to the configuration of a guest.
+     *
+     * @param only the settings to take back; empty for all
+     */
+    public TabUndo undo(TabUser user, long guest, long number, List<String> only)
+            throws IOException {
+        return read(
+                reader -> plan(reader, user, present(reader.view(), user, guest), number, only));
     }
 
     /** The findings of {@code check}. They name objects of all kinds. */
@@ -124,7 +130,7 @@ public record HistoryTab(
                     view.newest(
                             ChangeQuery.of(subject, filter(query, before)),
                             LOOKBACK_CHANGES + BATCH_CHANGES);
-            Map<Long, ChangeHead> reversed = ReversingEdits.in(read);
+            Map<Long, ReversingEdits.Reversed> reversed = ReversingEdits.in(read);
             List<Change> batch =
                     read.subList(Math.max(0, read.size() - BATCH_CHANGES), read.size());
             for (int i = batch.size() - 1; i >= 0; i--) {
@@ -169,7 +175,8 @@ public record HistoryTab(
                 .orElseThrow(() -> new RefusedException("there is no guest " + id, ""));
     }
 
-    private TabUndo plan(HistoryReader reader, TabUser user, GuestLife guest, long number)
+    private TabUndo plan(
+            HistoryReader reader, TabUser user, GuestLife guest, long number, List<String> only)
             throws IOException {
         ChangedFile file =
                 reader.view().change(number).stream()
@@ -188,14 +195,18 @@ public record HistoryTab(
                 reader.planUndo(
                         RestorationTarget.of(tree),
                         new UndoOptions(
-                                true, new AllowList(user, reader.view(), node)::author, true),
+                                true, new AllowList(user, reader.view(), node)::author, true, only),
                         undo -> undo.of(number, new Subject.OfPath(file.path())));
         String label = plan.changes().get(0).label();
+        String command =
+                "jpmxcfs undo "
+                        + label
+                        + only.stream().map(" --setting="::concat).collect(Collectors.joining());
         // A finding may name guests and storages that the user may not see.
         if (!plan.findings().isEmpty()) {
             throw new RefusedException(
                     "change %s cannot be undone: it would add a finding".formatted(label),
-                    "'jpmxcfs undo %s' in a root shell names it".formatted(label));
+                    "'%s' in a root shell names it".formatted(command));
         }
         for (Action action : plan.files().actions()) {
             GuestPath path = GuestPath.parse(action.path());
@@ -208,20 +219,22 @@ public record HistoryTab(
                         parts.settings(),
                         parts.requests(),
                         parts.forRoot(),
-                        "jpmxcfs undo " + label,
+                        command,
                         plan.notes(),
-                        false);
+                        false,
+                        only);
             }
         }
         if (!plan.isEmpty()) {
             throw new RefusedException(
                     "change %s cannot be undone by requests to Proxmox".formatted(label),
-                    "run 'jpmxcfs undo %s' in a root shell".formatted(label));
+                    "run '%s' in a root shell".formatted(command));
         }
         // An empty plan has notes if the undo is pending. The route shows only the first note.
         String reason =
                 plan.notes().isEmpty()
-                        ? "change %s is undone already".formatted(label)
+                        ? "%schange %s is undone already"
+                                .formatted(only.isEmpty() ? "" : "this part of ", label)
                         : String.join("; ", plan.notes());
         return new TabUndo(
                 node,
@@ -230,8 +243,9 @@ public record HistoryTab(
                 List.of(),
                 List.of(),
                 List.of(),
-                "jpmxcfs undo " + label,
+                command,
                 List.of(reason),
-                true);
+                true,
+                only);
     }
 }

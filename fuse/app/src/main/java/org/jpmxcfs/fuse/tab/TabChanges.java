@@ -19,6 +19,7 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
      * @param user empty if it is unknown
      * @param summary in the words of {@code jpmxcfs history}
      * @param guest the id of the guest if the change may be undone in the tab, otherwise 0
+     * @param choices the settings to which that undo may be limited
      */
     public record Row(
             long number,
@@ -30,7 +31,8 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
             String action,
             String summary,
             List<Setting> settings,
-            long guest) {}
+            long guest,
+            List<String> choices) {}
 
     /**
      * A changed setting. Of a list, only the items that went and came are given.

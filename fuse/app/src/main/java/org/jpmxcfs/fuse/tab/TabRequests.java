@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.util.List;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 
@@ -18,7 +19,13 @@ public final class TabRequests {
 
     /** Asks how the History tab can undo a change of a guest. Nothing is changed. */
     @JsonTypeName("tab-undo")
-    public record PlanUndo(TabUser user, long guest, long change) implements Request<TabUndo> {}
+    public record PlanUndo(TabUser user, long guest, long change, List<String> only)
+            implements Request<TabUndo> {
+        /** An older package of the tab names no settings. */
+        public PlanUndo {
+            only = only == null ? List.of() : List.copyOf(only);
+        }
+    }
 
     /** Asks for the findings of {@code check}. */
     @JsonTypeName("tab-findings")

@@ -11,7 +11,10 @@ import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.ChosenSettings;
+import org.jpmxcfs.fuse.history.undo.ReversingEdits.Reversed;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -55,12 +58,12 @@ record TabRows(AllowList allowed, TabQuery query) {
      *
      * @param reversed by the number of an edit, the change that it reverses
      */
-    List<Row> of(Change change, Map<Long, ChangeHead> reversed) throws IOException {
+    List<Row> of(Change change, Map<Long, Reversed> reversed) throws IOException {
         ChangeHead head = change.head();
         if (!query.wantsUser(allowed.author(head)) || !query.wantsTime(seconds(head))) {
             return List.of();
         }
-        Optional<ChangeHead> undone = Optional.ofNullable(reversed.get(head.number()));
+        Optional<Reversed> undone = Optional.ofNullable(reversed.get(head.number()));
         List<Row> rows = new ArrayList<>();
         for (ChangedObject object : allowed.objectsOf(change)) {
             if (!object.isRoutine() && (!query.destroyed() || object.has(Event.Destroyed.class))) {
@@ -71,12 +74,12 @@ record TabRows(AllowList allowed, TabQuery query) {
         if (rows.size() > ROWS_MAX) {
             String more = "and %d more".formatted(rows.size() - ROWS_MAX);
             rows.subList(ROWS_MAX, rows.size()).clear();
-            rows.add(row(head, more, CHANGED, CHANGED, List.of(), 0));
+            rows.add(row(head, more, CHANGED, CHANGED, List.of(), 0, List.of()));
         }
         return rows;
     }
 
-    private Row row(ChangeHead head, ChangedObject object, Optional<ChangeHead> undone) {
+    private Row row(ChangeHead head, ChangedObject object, Optional<Reversed> undone) {
         List<Setting> settings = new ArrayList<>();
         object.sections().forEach(section -> settings.addAll(settingsOf(section)));
         settings.removeIf(setting -> !query.wantsSetting(setting.name()));
@@ -101,7 +104,10 @@ record TabRows(AllowList allowed, TabQuery query) {
         if (isUndoable && undone.isPresent() && head.undo().isEmpty()) {
             summary = "undo of " + undone.get().label() + ": " + summary;
         }
-        return row(head, object.label(), action, summary, settings, guest);
+        List<String> choices = isUndoable ? ChosenSettings.namesIn(object.sections()) : List.of();
+        // Unused disks follow from the others.
+        choices = choices.stream().filter(name -> !Disk.isUnused(name)).toList();
+        return row(head, object.label(), action, summary, settings, guest, choices);
     }
 
     private Row row(
@@ -110,7 +116,8 @@ record TabRows(AllowList allowed, TabQuery query) {
             String action,
             String summary,
             List<Setting> settings,
-            long guest) {
+            long guest,
+            List<String> choices) {
         return new Row(
                 head.number(),
                 head.label(),
@@ -121,7 +128,8 @@ record TabRows(AllowList allowed, TabQuery query) {
                 action,
                 summary,
                 settings,
-                guest);
+                guest,
+                choices);
     }
 
     static long seconds(ChangeHead head) {

@@ -21,10 +21,11 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
  * @param settings what the requests change
  * @param requests the parameters for the guest's route {@code config}, in the order to send them
  * @param forRoot the settings that only the command can set back
- * @param command undoes the whole change in a root shell on the node {@code source}
+ * @param command does the whole undo in a root shell on the node {@code source}
  * @param notes sentences about what does not come back
  * @param undone whether the change is set back already, if only as a pending change; there are no
  *     requests then
+ * @param only the settings that were asked for; empty for the whole change
  */
 public record TabUndo(
         String source,
@@ -35,7 +36,8 @@ public record TabUndo(
         List<Setting> forRoot,
         String command,
         List<String> notes,
-        boolean undone) {
+        boolean undone,
+        List<String> only) {
 
     /** Lines of a configuration that Proxmox accepts from root@pam only. */
     private static final Pattern OF_ROOT =

@@ -41,7 +41,7 @@ public final class SocketTarget implements FuzzTarget {
                 new TabRequests.ListChanges(
                         user, new TabQuery(100, "node1", "ann", "net", 1, 2, 3, false, 9)),
                 new TabRequests.ListBlame(user, 100),
-                new TabRequests.PlanUndo(user, 100, 7),
+                new TabRequests.PlanUndo(user, 100, 7, List.of("cores")),
                 new TabRequests.ListFindings(user),
                 new Request.MountReadOnly("/mnt/pve", "backup"),
                 new Request.AllowLogin("hash", 4711),

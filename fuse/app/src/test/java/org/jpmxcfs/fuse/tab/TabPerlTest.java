@@ -150,6 +150,42 @@ class TabPerlTest {
     }
 
     @Test
+    void shouldOfferSettingsToUndoAndPassTheChosenOnes() throws IOException {
+        try (TabStory history = TabStory.in(directory)) {
+            history.save("carol@pve", WEB, "cores: 1\nmemory: 1\nonboot: 1\n");
+            long change = history.save("carol@pve", WEB, "cores: 2\nmemory: 2\n");
+            try (ControlServer server = new ControlServer(socket(), handlersOf(history.tab()))) {
+                server.start(false);
+
+                String rows = patiently("guest_changes", "vmid=100", "limit=1");
+                String plan =
+                        patiently("undo", "vmid=100", "change=" + change, "only=cores,onboot");
+
+                assertTrue(rows.contains("\"choices\":[\"cores\",\"memory\",\"onboot\"]"), rows);
+                assertTrue(plan.contains("[{\"cores\":\"1\",\"onboot\":\"1\"}]"), plan);
+            }
+        }
+    }
+
+    @Test
+    void shouldNotPassOnAWholeUndoFromADaemonThatIgnoresTheChoice() throws IOException {
+        Handlers older = new Handlers();
+        older.answer(
+                TabRequests.PlanUndo.class,
+                asked ->
+                        new TabUndo(
+                                "", "", "", List.of(), List.of(), List.of(), "", List.of(), false,
+                                null));
+        try (ControlServer server = new ControlServer(socket(), older)) {
+            server.start(false);
+
+            assertEquals(
+                    "409 this jpmxcfs undoes only whole changes; upgrade it\n",
+                    patiently("undo", "vmid=100", "change=1", "only=cores"));
+        }
+    }
+
+    @Test
     void shouldPassEveryPathThatIsAnExceptionWithARequestForFindings() {
         AtomicReference<TabUser> user = new AtomicReference<>();
         Handlers handlers = new Handlers();
@@ -284,7 +320,7 @@ class TabPerlTest {
                 TabRequests.ListBlame.class, asked -> tab.blame(asked.user(), asked.guest()));
         handlers.answer(
                 TabRequests.PlanUndo.class,
-                asked -> tab.undo(asked.user(), asked.guest(), asked.change()));
+                asked -> tab.undo(asked.user(), asked.guest(), asked.change(), asked.only()));
         return handlers;
     }
 

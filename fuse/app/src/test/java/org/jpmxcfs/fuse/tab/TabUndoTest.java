@@ -45,7 +45,7 @@ class TabUndoTest {
         history.save("a@pve", WEB, "cores: 4\nmemory: 512\nonboot: 1\n");
         history.story().later(ClusterStory.VIM).move(WEB, ClusterStory.vm("node2", 100));
 
-        TabUndo plan = history.tab().undo(OWNER, 100, change);
+        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of());
 
         assertEquals("/nodes/node2/qemu/100", plan.route());
         assertEquals("1ad35b1e740bda2e038e336ceef9c57b44f90b83", plan.digest());
@@ -53,6 +53,19 @@ class TabUndoTest {
         assertEquals(
                 List.of(new Setting("memory", "512", "2048"), new Setting("onboot", "1", null)),
                 plan.settings());
+    }
+
+    @Test
+    void shouldPlanOnlyTheChosenSettingsWithTheSamePrivileges() throws IOException {
+        history.save("a@pve", WEB, "args: -x\ncores: 2\nipconfig0: ip=dhcp\n");
+        long change = history.save("a@pve", WEB, "cores: 4\n");
+        history.save("a@pve", WEB, "cores: 8\n");
+
+        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of("ipconfig0", "args"));
+
+        assertEquals(List.of(Map.of("ipconfig0", "ip=dhcp")), plan.requests());
+        assertEquals(List.of("args"), plan.forRoot().stream().map(Setting::name).toList());
+        assertTrue(plan.command().endsWith(" --setting=ipconfig0 --setting=args"), plan.command());
     }
 
     @Test
@@ -65,7 +78,7 @@ class TabUndoTest {
                         Map.of("delete", "net0"),
                         Map.of("scsi1", DISK + ",size=1G"),
                         Map.of("cores", "1")),
-                history.tab().undo(OWNER, 100, change).requests());
+                history.tab().undo(OWNER, 100, change, List.of()).requests());
     }
 
     @Test
@@ -76,7 +89,9 @@ class TabUndoTest {
         history.save("a@pve", ClusterStory.vm("node1", 777), card);
 
         String refusal =
-                assertThrows(RefusedException.class, () -> history.tab().undo(OWNER, 100, change))
+                assertThrows(
+                                RefusedException.class,
+                                () -> history.tab().undo(OWNER, 100, change, List.of()))
                         .getMessage();
 
         assertTrue(refusal.contains("it would add a finding") && !refusal.contains("777"), refusal);
@@ -106,7 +121,7 @@ class TabUndoTest {
         long change = history.save("a@pve", WEB, "name: web\n");
 
         for (TabUser user : List.of(OWNER, ROOT)) {
-            TabUndo plan = history.tab().undo(user, 100, change);
+            TabUndo plan = history.tab().undo(user, 100, change, List.of());
 
             boolean isSent = user.isRoot() ? isSentByRoot : isSentByOwner;
             assertEquals(isSent ? List.of(Map.of(name, value)) : List.of(), plan.requests());
@@ -170,7 +185,7 @@ class TabUndoTest {
         long change = history.save("a@pve", WEB, after.replace('|', '\n'));
         history.save("carol@pve", WEB, present.replace('|', '\n'));
 
-        TabUndo plan = history.tab().undo(OWNER, 100, change);
+        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of());
 
         assertTrue(plan.undone());
         assertEquals(List.of(), plan.requests());
@@ -186,7 +201,7 @@ class TabUndoTest {
         long change = history.save("a@pve", WEB, "cores: 2\nmemory: 512\n");
         history.save("carol@pve", WEB, "cores: 2\nmemory: 512\n\n[PENDING]\nmemory: 2048\n");
 
-        TabUndo plan = history.tab().undo(OWNER, 100, change);
+        TabUndo plan = history.tab().undo(OWNER, 100, change, List.of());
 
         assertFalse(plan.undone());
         assertEquals(List.of(Map.of("cores", "1")), plan.requests());
@@ -203,7 +218,9 @@ class TabUndoTest {
     }
 
     private String refusal(TabUser user, long guest, long number) {
-        return assertThrows(RefusedException.class, () -> history.tab().undo(user, guest, number))
+        return assertThrows(
+                        RefusedException.class,
+                        () -> history.tab().undo(user, guest, number, List.of()))
                 .getMessage();
     }
 }

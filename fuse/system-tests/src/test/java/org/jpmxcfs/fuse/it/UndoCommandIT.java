@@ -67,6 +67,22 @@ class UndoCommandIT {
         assertFalse(Files.exists(file));
     }
 
+    @Test
+    void shouldUndoOnlyTheNamedSettings() throws IOException {
+        Path file = daemon.mount("datacenter.cfg");
+        Files.writeString(file, "console: vv\nkeyboard: de\nlanguage: de\n");
+        String name = firstRow(undo("datacenter.cfg").requireSuccess()).group(2);
+
+        CommandRun wrong = undo(name, "--setting=keybord", "--yes");
+        CommandRun ofAll = undo("--by=root", "--since=1h", "--setting=keyboard", "--yes");
+        undo(name, "--setting=console", "--setting=language", "--yes").requireSuccess();
+
+        assertEquals(1, wrong.status(), wrong::toString);
+        assertTrue(wrong.err().contains("choose among console, keyboard, language"), wrong.err());
+        assertEquals(2, ofAll.status(), ofAll::toString);
+        assertEquals("keyboard: de\n", Files.readString(file));
+    }
+
     private CommandRun undo(String... arguments) {
         return InProcess.run(
                 Stream.concat(Stream.of("undo", "--mount=" + daemon.mount()), Stream.of(arguments))

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  jpmxcfs undo web",
             "  jpmxcfs undo kqzmtwbr",
+            "  jpmxcfs undo kqzmtwbr --setting=ipconfig0",
             "  jpmxcfs undo kqzmtwbr storage.cfg --dry-run --json",
             "  jpmxcfs undo --by='ci@pve!agent' --since=-1h"
         })
@@ -67,6 +69,12 @@ public final class UndoCommand extends PrintingCommand {
             paramLabel = "PATH",
             description = "Take back only what the change did to this file or directory.")
     private Optional<String> path = Optional.empty();
+
+    @Option(
+            names = "--setting",
+            paramLabel = "NAME",
+            description = "Take back only this setting of the change; may be repeated.")
+    private List<String> settings = new ArrayList<>();
 
     @Option(
             names = "--by",
@@ -107,6 +115,9 @@ public final class UndoCommand extends PrintingCommand {
         if (word.isPresent() == by.isPresent()) {
             throw misuse("give either a change or --by");
         }
+        if (by.isPresent() && !settings.isEmpty()) {
+            throw misuse("--setting needs one change, and cannot be combined with --by");
+        }
         Optional<Moment> change = word.flatMap(Moment::parseChange);
         if (path.isPresent() && change.isEmpty()) {
             throw misuse("give the name or number of a change before the path");
@@ -127,7 +138,7 @@ public final class UndoCommand extends PrintingCommand {
                             return Optional.of(
                                     history.planUndo(
                                             target,
-                                            new UndoOptions(isForced),
+                                            new UndoOptions(isForced).withSettings(settings),
                                             choice(history, change, treePath.name())));
                         });
         if (plan.isPresent()) {

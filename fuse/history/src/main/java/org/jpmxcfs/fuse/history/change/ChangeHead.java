@@ -62,11 +62,13 @@ public record ChangeHead(
 
     /** The same for people: a name if it is known, otherwise numbers. */
     Optional<String> undoLabel() {
-        return undo().map(
-                        range ->
-                                undone.filter(name -> !range.isOfSeveral())
-                                        .map(ChangeName::toString)
-                                        .orElseGet(range::toString));
+        return undo().map(range -> (range.isPartial() ? "part of " : "") + labelOf(range));
+    }
+
+    private String labelOf(UndoRange range) {
+        return undone.filter(name -> !range.isOfSeveral() && range.numberedBy().isPresent())
+                .map(ChangeName::toString)
+                .orElseGet(range::toString);
     }
 
     /**

@@ -9,14 +9,23 @@ import org.jpmxcfs.log.model.Author;
  * The changes that an undo took back: one, or some of those in a range of numbers.
  *
  * <p>The journal has it in the request of the author, as {@code undo FIRST[-LAST][@NODE]}. Members
- * of all releases write that form; this is its only encoder and decoder.
+ * of all releases write that form; this is its only encoder and decoder. A partial undo ends in
+ * {@code @[NODE]:part}. Earlier releases take that for the name of a node, and so still know that
+ * it is an undo, which has allocated no volume and which {@code undo --by} does not select.
  *
  * @param numberedBy the node whose numbers these are; empty if all members number changes alike
+ * @param isPartial whether it took back only some settings of its change
  */
-public record UndoRange(long first, long last, Optional<String> numberedBy) {
+public record UndoRange(long first, long last, Optional<String> numberedBy, boolean isPartial) {
+    private static final String PART = ":part";
     private static final String TASK = "undo ";
     private static final Pattern FORM =
-            Pattern.compile(TASK + "(\\d{1,18})(?:-(\\d{1,18}))?(?:@(.*))?");
+            Pattern.compile(TASK + "(\\d{1,18})(?:-(\\d{1,18}))?(?:@(.*?)(" + PART + ")?)?");
+
+    /** The range of an undo of whole changes. */
+    public UndoRange(long first, long last, Optional<String> numberedBy) {
+        this(first, last, numberedBy, false);
+    }
 
     /** Empty if the author is no undo. */
     public static Optional<UndoRange> of(Author by) {
@@ -26,20 +35,22 @@ public record UndoRange(long first, long last, Optional<String> numberedBy) {
         }
         long first = Long.parseLong(form.group(1));
         long last = form.group(2) == null ? first : Long.parseLong(form.group(2));
-        return Optional.of(new UndoRange(first, last, Optional.ofNullable(form.group(3))));
+        Optional<String> node = Optional.ofNullable(form.group(3)).filter(name -> !name.isEmpty());
+        return Optional.of(new UndoRange(first, last, node, form.group(4) != null));
     }
 
     /** The request of an author who carries out this undo. */
     public String request() {
-        return TASK + this;
+        return TASK + this + (isPartial ? (numberedBy.isEmpty() ? "@" : "") + PART : "");
     }
 
     public boolean isOfSeveral() {
         return first != last;
     }
 
+    /** Whether it may have taken back this change as a whole. */
     public boolean contains(long number) {
-        return first <= number && number <= last;
+        return !isPartial && first <= number && number <= last;
     }
 
     /** Such as {@code 15} or {@code 15-20@pve1}. */

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.view.ChangeContents;
@@ -14,9 +13,11 @@ import org.jpmxcfs.materializer.history.Timeline;
 
 /** Keeps the contents of files before and after changes, with their secrets, for one undo. */
 final class FileVersions {
+    private record Contents(Optional<byte[]> before, Optional<byte[]> after) {}
+
     private final Timeline timeline;
     private final ProgressListener progress;
-    private final Map<ChangedFile, FileDifference> loaded = new HashMap<>();
+    private final Map<ChangedFile, Contents> loaded = new HashMap<>();
 
     FileVersions(Timeline timeline, ProgressListener progress) {
         this.timeline = timeline;
@@ -31,7 +32,16 @@ final class FileVersions {
                 timeline,
                 missing,
                 progress,
-                (part, contents) -> loaded.put(part.files().get(0), contents));
+                (part, contents) ->
+                        add(
+                                part.files().get(0),
+                                Optional.ofNullable(contents.before()),
+                                Optional.ofNullable(contents.after())));
+    }
+
+    /** Adds the versions of a file; those of a part of a change are not in the journal. */
+    void add(ChangedFile file, Optional<byte[]> before, Optional<byte[]> after) {
+        loaded.put(file, new Contents(before, after));
     }
 
     private Optional<ChangedFile> ifMissing(ChangedFile file) {
@@ -40,10 +50,10 @@ final class FileVersions {
 
     /** The earlier content of a file that was loaded; empty if it did not exist. */
     Optional<byte[]> before(ChangedFile file) {
-        return file.pathBefore().map(path -> loaded.get(file).before());
+        return file.pathBefore().flatMap(path -> loaded.get(file).before());
     }
 
     Optional<byte[]> after(ChangedFile file) {
-        return file.pathAfter().map(path -> loaded.get(file).after());
+        return file.pathAfter().flatMap(path -> loaded.get(file).after());
     }
 }

@@ -21,15 +21,29 @@ import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 public final class ReversingEdits {
     private record Place(Optional<Long> guestLife, ObjectKey key, String setting) {}
 
-    private record Edit(ChangeHead head, Map<Place, SettingChange> settings) {
+    /** What an edit reverses: a change, or some of its settings. */
+    public record Reversed(ChangeHead change, boolean isPartial) {
+        /** Such as {@code kqzmtwbr} or {@code part of kqzmtwbr}. */
+        public String label() {
+            return (isPartial ? "part of " : "") + change.label();
+        }
+    }
+
+    /**
+     * A change by its settings.
+     *
+     * @param isDivisible false if it created or removed an object, which has no partial undo
+     */
+    private record Edit(ChangeHead head, Map<Place, SettingChange> settings, boolean isDivisible) {
         boolean isReversedBy(Edit later) {
-            return settings.keySet().equals(later.settings.keySet())
-                    && settings.keySet().stream()
+            return (isDivisible || settings.size() == later.settings.size())
+                    && later.settings.keySet().stream()
                             .allMatch(
                                     place ->
-                                            isReverse(
-                                                    settings.get(place),
-                                                    later.settings.get(place)));
+                                            settings.containsKey(place)
+                                                    && isReverse(
+                                                            settings.get(place),
+                                                            later.settings.get(place)));
         }
     }
 
@@ -40,8 +54,8 @@ public final class ReversingEdits {
      *
      * @param changes consecutive ones of a guest or of the tree, oldest first
      */
-    public static Map<Long, ChangeHead> in(List<Change> changes) {
-        Map<Long, ChangeHead> reversed = new HashMap<>();
+    public static Map<Long, Reversed> in(List<Change> changes) {
+        Map<Long, Reversed> reversed = new HashMap<>();
         Map<Place, Deque<Edit>> standing = new HashMap<>();
         for (Change change : changes) {
             Edit edit = editOf(change);
@@ -53,7 +67,8 @@ public final class ReversingEdits {
             if (last != null
                     && last.isReversedBy(edit)
                     && stacks.stream().allMatch(stack -> last.equals(stack.peek()))) {
-                reversed.put(edit.head.number(), last.head);
+                boolean isPartial = edit.settings.size() < last.settings.size();
+                reversed.put(edit.head.number(), new Reversed(last.head, isPartial));
                 stacks.forEach(Deque::pop);
             } else {
                 stacks.forEach(stack -> stack.push(edit));
@@ -64,15 +79,17 @@ public final class ReversingEdits {
 
     private static Edit editOf(Change change) {
         Map<Place, SettingChange> settings = new HashMap<>();
+        boolean isDivisible = true;
         for (ChangedFile file : change.files()) {
             Optional<Long> life = file.guest().map(ChangedFile.Owner::life);
             for (ObjectChange object : file.objects()) {
+                isDivisible &= object.effect() == ObjectChange.Effect.CHANGED;
                 for (SettingChange setting : object.settings()) {
                     settings.put(new Place(life, object.key(), setting.name()), setting);
                 }
             }
         }
-        return new Edit(change.head(), settings);
+        return new Edit(change.head(), settings, isDivisible);
     }
 
     /** Two masked values are equal whatever the secrets were. */

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
+import java.util.List;
 import java.util.function.Function;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 
@@ -10,11 +11,19 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
  * @param authors what a refusal calls the author of a change that stands in the way
  * @param acceptsPendingUndo whether a change that is set back, pending a restart of its guest, gets
  *     an empty plan with notes; otherwise it is refused
+ * @param settings the only ones of a single change that are taken back; empty for all
  */
 public record UndoOptions(
-        boolean isForced, Function<ChangeHead, String> authors, boolean acceptsPendingUndo) {
+        boolean isForced,
+        Function<ChangeHead, String> authors,
+        boolean acceptsPendingUndo,
+        List<String> settings) {
     /** For a reader who may know every author. */
     public UndoOptions(boolean isForced) {
-        this(isForced, ChangeHead::author, false);
+        this(isForced, ChangeHead::author, false, List.of());
+    }
+
+    public UndoOptions withSettings(List<String> only) {
+        return new UndoOptions(isForced, authors, acceptsPendingUndo, only);
     }
 }

@@ -27,13 +27,15 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * @param skipped selected changes that it cannot take back
  * @param notes sentences about what does not come back
  * @param findings what it breaks, a line for each; there are none unless it is forced
+ * @param isPartial whether it takes back only some settings of its change
  */
 public record UndoPlan(
         List<ChangeHead> changes,
         List<Skipped> skipped,
         List<String> notes,
         List<String> findings,
-        RestorationPlan files) {
+        RestorationPlan files,
+        boolean isPartial) {
 
     /** A change that stays, with the reason and the remedy. */
     public record Skipped(ChangeHead change, String reason) {}
@@ -47,6 +49,16 @@ public record UndoPlan(
                             .distinct()
                             .toList();
         }
+    }
+
+    /** A plan for whole changes. */
+    UndoPlan(
+            List<ChangeHead> changes,
+            List<Skipped> skipped,
+            List<String> notes,
+            List<String> findings,
+            RestorationPlan files) {
+        this(changes, skipped, notes, findings, files, false);
     }
 
     public boolean isEmpty() {
@@ -101,7 +113,10 @@ public record UndoPlan(
         LongSummaryStatistics numbers =
                 changes.stream().mapToLong(ChangeHead::number).summaryStatistics();
         return new UndoRange(
-                        numbers.getMin(), numbers.getMax(), numberedBy.filter(node -> isInCluster))
+                        numbers.getMin(),
+                        numbers.getMax(),
+                        numberedBy.filter(node -> isInCluster),
+                        isPartial)
                 .request();
     }
 

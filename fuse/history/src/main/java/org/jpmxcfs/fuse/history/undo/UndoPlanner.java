@@ -23,8 +23,8 @@ import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
 /**
- * Plans to take changes back and to keep later ones. A change is taken back as a whole or not at
- * all. Planning writes nothing.
+ * Plans to take changes back and to keep later ones. A change, or its chosen settings, is taken
+ * back as a whole or not at all. Planning writes nothing.
  */
 public final class UndoPlanner {
     private final HistoryView view;
@@ -121,7 +121,9 @@ public final class UndoPlanner {
     private UndoPlan plan(Change change, Optional<String> named) throws IOException {
         context.versions().load(List.of(change));
         try {
-            ChangeUndo undo = new ChangeUndo(context, change, named, true);
+            Change part =
+                    ChosenSettings.of(change, context.options().settings(), context.versions());
+            ChangeUndo undo = new ChangeUndo(context, part, named, true);
             Draft present = new Draft(context.target());
             Draft draft = undo.applyTo(present, Set.of(), Set.of());
             RestorationPlan files = draft.plan();
@@ -134,7 +136,13 @@ public final class UndoPlanner {
             }
             undo.statesLeft().forEach(draft::note);
             undo.secretsBetween(present, draft).forEach(draft::note);
-            return new UndoPlan(List.of(change.head()), List.of(), draft.notes(), findings, files);
+            return new UndoPlan(
+                    List.of(change.head()),
+                    List.of(),
+                    draft.notes(),
+                    findings,
+                    files,
+                    !part.equals(change));
         } catch (RefusedException refused) {
             throw new RefusedException(
                     "change %s cannot be undone: %s"

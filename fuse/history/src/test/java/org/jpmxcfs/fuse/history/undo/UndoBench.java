@@ -113,12 +113,15 @@ final class UndoBench implements AutoCloseable {
     }
 
     UndoPlan plan(boolean isForced, Planning planning) throws IOException {
+        return plan(new UndoOptions(isForced), planning);
+    }
+
+    UndoPlan plan(UndoOptions options, Planning planning) throws IOException {
         RestorationTarget target = new RestorationTarget(node.filesBy(root()), api);
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
             return planning.with(
-                    new UndoPlanner(
-                            view, past, target, ProgressListener.NONE, new UndoOptions(isForced)));
+                    new UndoPlanner(view, past, target, ProgressListener.NONE, options));
         }
     }
 

@@ -4,6 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
@@ -102,6 +104,40 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
         return new GuestSettings(key, next);
     }
 
+    /** With one setting as another version has it: its active value, and its pending one. */
+    public GuestSettings withSettingOf(GuestSettings other, String setting) {
+        return new GuestSettings(key, file.with(key, setting, other.active(setting)))
+                .withPending(setting, other.get(setting));
+    }
+
+    /** The settings that a changed line is about: its own, or those whose removal is pending. */
+    public static Stream<String> namesIn(SettingChange line) {
+        if (!line.name().equals(DELETE)) {
+            return Stream.of(line.name()).filter(name -> !isState(name));
+        }
+        List<String> before = removals(line.before().orElse(""));
+        List<String> after = removals(line.after().orElse(""));
+        return Stream.concat(before.stream(), after.stream())
+                .filter(name -> before.contains(name) != after.contains(name))
+                .map(GuestSettings::unforced);
+    }
+
+    /** A changed line without the pending removals of other settings than these. */
+    public static SettingChange narrowed(SettingChange line, Set<String> settings) {
+        Function<String, Optional<String>> only =
+                list ->
+                        removals(list).stream()
+                                .filter(name -> settings.contains(unforced(name)))
+                                .reduce((a, b) -> a + "," + b);
+        return line.name().equals(DELETE)
+                ? new SettingChange(
+                        DELETE,
+                        line.form(),
+                        line.before().flatMap(only),
+                        line.after().flatMap(only))
+                : line;
+    }
+
     /** Without the pending changes that have taken effect in a later version. */
     GuestSettings withoutAppliedIn(GuestSettings later) {
         GuestSettings result = this;
@@ -162,9 +198,11 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     }
 
     private List<String> pendingRemovals() {
-        return Stream.of(pending().getOrDefault(DELETE, "").split("[,;\\s]+", -1))
-                .filter(name -> !name.isEmpty())
-                .toList();
+        return removals(pending().getOrDefault(DELETE, ""));
+    }
+
+    private static List<String> removals(String list) {
+        return Stream.of(list.split("[,;\\s]+", -1)).filter(name -> !name.isEmpty()).toList();
     }
 
     private static String unforced(String removal) {
