@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Stack;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
+import org.jpmxcfs.fuse.past.DurationText;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.transport.Durability;
 import picocli.CommandLine;
@@ -34,15 +35,6 @@ import picocli.CommandLine.TypeConversionException;
  * Parses the values of options. Each converter refuses all other text, and lists the valid forms.
  */
 public final class Converters {
-    private static final Pattern TIME = Pattern.compile("0*([1-9]\\d{0,6})(ms|s|m|h|d)");
-    private static final Pattern AGE = Pattern.compile("(\\d{1,6})(m|h|d)");
-    private static final Map<String, ChronoUnit> UNITS =
-            Map.of(
-                    "ms", ChronoUnit.MILLIS,
-                    "s", ChronoUnit.SECONDS,
-                    "m", ChronoUnit.MINUTES,
-                    "h", ChronoUnit.HOURS,
-                    "d", ChronoUnit.DAYS);
     private static final Pattern LISTEN_ADDRESS =
             Pattern.compile("(?:\\[([0-9A-Fa-f:.%a-z]+)]:|([^:\\[\\]]*):)?([0-9]{1,5})");
 
@@ -120,16 +112,20 @@ public final class Converters {
     }
 
     private static Duration time(String word, Duration max, String range) {
-        Matcher matcher = TIME.matcher(word);
-        if (!matcher.matches() || duration(matcher).compareTo(max) > 0) {
-            throw new TypeConversionException("give a time from " + range + ", not '" + word + "'");
-        }
-        return duration(matcher);
+        return duration(word)
+                .filter(length -> !length.isZero() && length.compareTo(max) <= 0)
+                .orElseThrow(
+                        () ->
+                                new TypeConversionException(
+                                        "give a time from " + range + ", not '" + word + "'"));
     }
 
-    /** A number and its unit, as the two groups of a pattern. */
-    private static Duration duration(Matcher word) {
-        return Duration.of(Long.parseLong(word.group(1)), UNITS.get(word.group(2)));
+    private static Optional<Duration> duration(String word) {
+        try {
+            return DurationText.parse(word).map(DurationText::length);
+        } catch (IllegalArgumentException ambiguous) {
+            throw new TypeConversionException(ambiguous.getMessage());
+        }
     }
 
     /**
@@ -141,9 +137,9 @@ public final class Converters {
         long bytes = 1L << 30;
         try {
             for (String word : words.split(",", -1)) {
-                Matcher ageWord = AGE.matcher(word);
-                if (ageWord.matches()) {
-                    age = duration(ageWord);
+                Optional<DurationText> length = DurationText.parse(word);
+                if (length.isPresent()) {
+                    age = length.get().length();
                 } else {
                     bytes = bytes(word);
                 }
@@ -151,7 +147,7 @@ public final class Converters {
             return new History(age, bytes);
         } catch (IllegalArgumentException malformedOrTooSmall) {
             throw new TypeConversionException(
-                    "give an age, a size or both, such as 30d, 12h or 30d,1GiB (units m h d MiB GiB, at least 1m and 1MiB), not '%s'"
+                    "give an age, a size or both, such as 30d, 12h or 30d,1GiB (units min h d w months years MiB GiB, at least 1min and 1MiB), not '%s'"
                             .formatted(words));
         }
     }

@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.transport.Durability;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,6 +32,9 @@ class ConvertersTest {
 
         @Option(names = "--durability")
         private Durability durability;
+
+        @Option(names = "--for")
+        private Duration length;
 
         @Parameters(arity = "0..1")
         private String point;
@@ -90,6 +94,35 @@ class ConvertersTest {
 
         assertEquals(Duration.ofMinutes(1), window.convert("1m"));
         assertThrows(TypeConversionException.class, () -> window.convert("60001ms"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"90m", "090min", "90 minutes", "1h30m", "1 h 30 min", "5400000ms"})
+    void shouldTakeTheSameDurationsInAllOptions(String word) {
+        Duration length = Duration.ofMinutes(90);
+
+        assertEquals(length, parse("--for=" + word).length);
+        assertEquals(new History(length, 2L << 30), Converters.history(word + ",2GiB"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2M, write 2min or 2months",
+        "0s, from 1s",
+        "10, from 1s",
+        "-1h, from 1s",
+        "5w, to 30d"
+    })
+    void shouldRefuseADurationThatIsAmbiguousOrOutOfRange(String word, String reason) {
+        Exception refused = assertThrows(ParameterException.class, () -> parse("--for=" + word));
+
+        assertTrue(refused.getMessage().contains(reason), refused.getMessage());
+    }
+
+    @Test
+    void shouldTakeNeitherMonthsNorMegabytesForMinutesOfHistory() {
+        assertThrows(TypeConversionException.class, () -> Converters.history("512M"));
+        assertEquals(365, Converters.history("1year").age().toDays());
     }
 
     @Test
