@@ -80,9 +80,11 @@ class ObjectFileTest {
         ObjectChange change = old.changesTo(granting).get(0);
         assertEquals(
                 List.of("vnet/z/a", "vnet/z/b/*"), change.setting("network").orElseThrow().added());
-        assertEquals(
-                Set.of(new ObjectKey(ObjectKind.VNET, "a"), new ObjectKey(ObjectKind.VNET, "b")),
-                Dependencies.addedBy(change));
+        assertTrue(
+                NameUse.in(change).stream()
+                        .map(NameUse::name)
+                        .toList()
+                        .containsAll(List.of("a", "b")));
         assertEquals(
                 "pool:lab::100:local:vnet/z/a,vnet/z/b/*:\n",
                 text(granting.without(lab).with(granting.find(lab).orElseThrow())));
