@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -70,6 +71,31 @@ final class ChangeSearch {
     ChangeSearch after(long number) {
         where(number() + " > ?", number);
         return this;
+    }
+
+    /** See {@link HistoryView#forEachBetween}. */
+    static void forEachBetween(
+            DerivedDatabase database,
+            long after,
+            long last,
+            boolean onlyLives,
+            Consumer<Change> out)
+            throws IOException {
+        ChangeReader reader = new ChangeReader(database);
+        database.visit(
+                """
+                SELECT %s FROM %s WHERE c.number > ? AND c.number <= ? AND EXISTS (
+                    SELECT 1 FROM edits e CROSS JOIN keys k ON k.id = e.key WHERE e.change = c.id
+                    AND k.section NOT LIKE 'snapshot %%' AND (%s OR k.name = '' OR k.section = 'aliases'))"""
+                        .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES, !onlyLives),
+                row -> {
+                    out.accept(
+                            reader.change(
+                                    ChangeReader.head(row), file -> true, Optional::of, true));
+                    return true;
+                },
+                after,
+                last);
     }
 
     /** Passes the changes to a consumer, until that returns false. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -283,6 +284,16 @@ public final class HistoryView implements AutoCloseable {
     /** Passes changes to a consumer, oldest first, until that returns false. */
     public void forEach(ChangeQuery query, Predicate<Change> out) throws IOException {
         new ChangeSearch(database, query).forEach(false, out);
+    }
+
+    /**
+     * Passes on the changes of objects after one number and up to another, each with all objects.
+     *
+     * @param onlyLives whether to skip those that cannot have created or removed an object
+     */
+    public void forEachBetween(long after, long last, boolean onlyLives, Consumer<Change> out)
+            throws IOException {
+        ChangeSearch.forEachBetween(database, after, last, onlyLives, out);
     }
 
     /** The newest changes, oldest first. */
