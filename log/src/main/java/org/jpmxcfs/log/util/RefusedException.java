@@ -1,7 +1,7 @@
 package org.jpmxcfs.log.util;
 
 /** A request that was not carried out. Programs get its reason and its remedy apart. */
-public final class RefusedException extends UserException {
+public class RefusedException extends UserException {
     private static final long serialVersionUID = 1L;
 
     private final String reason;

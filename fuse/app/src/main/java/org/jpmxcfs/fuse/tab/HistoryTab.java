@@ -195,7 +195,11 @@ public record HistoryTab(
                 reader.planUndo(
                         RestorationTarget.of(tree),
                         new UndoOptions(
-                                true, new AllowList(user, reader.view(), node)::author, true, only),
+                                true,
+                                new AllowList(user, reader.view(), node)::author,
+                                true,
+                                only,
+                                false),
                         undo -> undo.of(number, new Subject.OfPath(file.path())));
         String label = plan.changes().get(0).label();
         String command =

@@ -2,10 +2,8 @@ package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.files.Printable;
@@ -14,19 +12,18 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
-import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.Verdict.Treatment;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
@@ -42,10 +39,22 @@ final class ChangeUndo {
     /** What all changes of one undo are planned with. */
     record Context(
             HistoryView view,
+            OpenPast past,
             FileVersions versions,
+            NameIndex names,
             StateFiles states,
             RestorationTarget target,
-            UndoOptions options) {}
+            UndoOptions options) {
+        Context with(UndoOptions other) {
+            return new Context(view, past, versions, names, states, target, other);
+        }
+
+        /** Prepares for the undo of some changes. */
+        void load(List<Change> changes) throws IOException {
+            versions.load(changes);
+            names.expect(changes);
+        }
+    }
 
     /** An event with its entry in the table. */
     private record Entry(ChangedObject object, Event event, Verdict verdict) {
@@ -157,9 +166,7 @@ final class ChangeUndo {
                 fileUndo(file, draft, takenBack).plan(named);
             }
         }
-        Map<String, List<ObjectChange>> edits = draft.editsSince(before);
-        requireSameGuests(NamedGuests.between(before, draft, edits), draft);
-        new ReusedNames(context.view, change.head(), takenBack).check(before, draft, edits);
+        new Dependence(context, change, takenBack, draft).check(before);
         entries.stream()
                 .filter(entry -> entry.is(Treatment.PARTLY_REVERSED))
                 .forEach(entry -> draft.note(entry.verdict.text()));
@@ -204,46 +211,6 @@ final class ChangeUndo {
                 context.target,
                 context.view,
                 context.options.authors());
-    }
-
-    /** Refuses to change permissions, pools or jobs of a later guest that has reused an id. */
-    private void requireSameGuests(NamedGuests ids, Draft draft) throws IOException {
-        for (long id : ids.all()) {
-            Optional<GuestPath> holder = draft.guest(id);
-            if (holder.isEmpty()) {
-                continue;
-            }
-            List<GuestLife> lives = context.view.guests().withId(id);
-            Optional<Long> meant =
-                    lives.stream()
-                            .filter(life -> lastBirth(life) > 0)
-                            .max(Comparator.comparingLong(this::lastBirth))
-                            .map(GuestLife::life);
-            Optional<Long> present =
-                    draft.broughtBack(id)
-                            .or(
-                                    () ->
-                                            lives.stream()
-                                                    .filter(life -> !life.isDestroyed())
-                                                    .map(GuestLife::life)
-                                                    .findFirst());
-            if (!meant.equals(present) && (meant.isPresent() || ids.gaining().contains(id))) {
-                throw new RefusedException(
-                        "%s is another guest now, which was given its id later"
-                                .formatted(ObjectFile.keyOf(holder.get())),
-                        "if that guest is meant, make the change in Proxmox");
-            }
-        }
-    }
-
-    /** One more than the last entry up to the change at which a guest appeared; 0 if none. */
-    private long lastBirth(GuestLife life) {
-        return life.periods().stream()
-                .mapToLong(GuestLife.Period::firstIndex)
-                .filter(index -> index <= change.head().number())
-                .map(index -> index + 1)
-                .max()
-                .orElse(0);
     }
 
     /** A sentence for each secret that the later of two drafts has brought back. */

@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -265,13 +267,11 @@ record FileUndo(
                         .formatted(
                                 Printable.path(file.pathBefore().orElse(file.path())),
                                 file.indexBefore());
-        if (causes.isEmpty()) {
-            return new RefusedException(what, file.pathBefore().isPresent() ? whole : "");
-        }
-        ChangeHead by = causes.get(causes.size() - 1);
-        String user = by.by().isKnown() ? authors.apply(by) : by.node();
-        return new RefusedException(
-                "%s, by %s in change %s".formatted(what, user, by.label()),
-                "undo that one first" + (file.pathBefore().isPresent() ? ", or " + whole : ""));
+        String remedy = file.pathBefore().isPresent() ? whole : "";
+        List<ChangeHead> newestFirst = new ArrayList<>(causes);
+        Collections.reverse(newestFirst);
+        return causes.isEmpty()
+                ? new RefusedException(what, remedy)
+                : DependentChangesException.of(what, remedy, newestFirst, authors);
     }
 }

@@ -75,7 +75,7 @@ final class LaterChanges {
     }
 
     /** Asks for all changes of a file after an entry. */
-    static ChangeQuery query(Subject subject, String path, long index) {
+    private static ChangeQuery query(Subject subject, String path, long index) {
         ChangeFilter since =
                 new ChangeFilter(
                         Optional.of(Moment.after(index)),
@@ -107,7 +107,11 @@ final class LaterChanges {
     /** Those that touched a setting, an object, or else the file; oldest first. */
     List<ChangeHead> touching(Optional<ObjectKey> object, Optional<String> setting) {
         return all.stream()
-                .filter(later -> object.isEmpty() || touches(later.file, object.get(), setting))
+                .filter(
+                        later ->
+                                object.isEmpty()
+                                        || decidesAll(later, object.get())
+                                        || touches(later.file, object.get(), setting))
                 .map(Later::head)
                 .toList();
     }

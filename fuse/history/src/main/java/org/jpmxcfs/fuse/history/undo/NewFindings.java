@@ -6,41 +6,58 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * What a draft would break: the findings of {@code check} that it adds, and what {@code check}
- * cannot see in the result, such as the protection and the dependents of what it removes.
+ * cannot see in the result, such as the protection of a guest that it removes.
  */
 final class NewFindings {
     private static final int NAMED_MAX = 5;
 
-    private NewFindings() {}
+    private final OpenPast past;
+    private final long index;
+    private final SortedMap<String, byte[]> earlier = new TreeMap<>(); // read when first needed
+    private Optional<List<String>> earlierFaults = Optional.empty();
 
-    /** One line for each. */
-    static List<String> of(Draft draft) throws IOException {
+    /** Counts only what was in order before the oldest of the changes that are undone. */
+    NewFindings(OpenPast past, List<ChangeHead> undone) {
+        this.past = past;
+        this.index = undone.stream().mapToLong(ChangeHead::firstIndex).min().orElse(0) - 1;
+    }
+
+    /** One line for each. The draft gets a note for each finding that only returns. */
+    List<String> of(Draft draft) throws IOException {
         RestorationPlan plan = draft.plan();
         List<String> findings = new ArrayList<>();
         if (plan.actions().isEmpty()) {
             return findings;
         }
         findings.addAll(draft.findings());
-        for (ConfigFault fault : plan.addedFaults()) {
-            // The next guest with that id would inherit the permission.
-            if (!fault.finding().hint() || fault.code() == FindingCode.PERMISSION_WITHOUT_GUEST) {
-                findings.add(fault.finding().place() + ": " + fault.finding().text());
-            }
-        }
+        addFaults(draft, plan, findings);
         for (RestorationPlan.Action action : plan.actions()) {
             GuestPath guest = GuestPath.parse(action.path());
             if (guest != null && draft.guest(guest.id()).isEmpty()) {
@@ -50,15 +67,90 @@ final class NewFindings {
             } else if (guest != null && action.kind() == RestorationPlan.Kind.REPLACE) {
                 addReactivatedCards(draft, guest, action, findings);
                 if (lacksCores(guest, action.wanted()) && !lacksCores(guest, action.present())) {
-                    findings.add(
+                    String finding =
                             ObjectFile.keyOf(guest)
-                                    + ": vcpus exceeds its cores, so it cannot start");
+                                    + ": vcpus exceeds its cores, so it cannot start";
+                    add(finding, lacksCores(guest, earlier(guest.id())), draft, findings);
                 }
             } else if (guest == null && action.present().isPresent()) {
-                findings.addAll(Dependents.of(draft, action));
+                addSecrets(draft, action, findings);
             }
         }
         return findings;
+    }
+
+    private void addFaults(Draft draft, RestorationPlan plan, List<String> findings)
+            throws IOException {
+        // The next guest with that id would inherit the permission.
+        List<ConfigFault> faults =
+                plan.addedFaults().stream()
+                        .filter(
+                                it ->
+                                        !it.finding().hint()
+                                                || it.code()
+                                                        == FindingCode.PERMISSION_WITHOUT_GUEST)
+                        .toList();
+        if (faults.isEmpty()) {
+            return;
+        }
+        if (earlierFaults.isEmpty()) {
+            earlierFaults =
+                    Optional.of(
+                            ConfigCheck.of(earlier(), "").stream()
+                                    .map(ConfigFault::identity)
+                                    .toList());
+        }
+        Set<ConfigFault> added = Set.copyOf(ConfigFault.without(faults, earlierFaults.get()));
+        for (ConfigFault fault : faults) {
+            add(fault.place() + ": " + fault.text(), !added.contains(fault), draft, findings);
+        }
+    }
+
+    private static void add(String finding, boolean returns, Draft draft, List<String> findings) {
+        if (returns) {
+            draft.note("a finding from before the change returns: " + finding);
+        } else {
+            findings.add(finding);
+        }
+    }
+
+    /** The files that are checked, as they were before the change. */
+    private SortedMap<String, byte[]> earlier() throws IOException {
+        if (earlier.isEmpty() && index >= past.timeline().baseIndex()) {
+            try (PastState then = past.at(index, ProgressListener.NONE)) {
+                earlier.putAll(ConfigCheck.read(new SequencedFiles(then::tree, null)));
+            }
+        }
+        return earlier;
+    }
+
+    /** The configuration that the guest with an id had before the change, on whichever node. */
+    private Optional<byte[]> earlier(long id) throws IOException {
+        return earlier().keySet().stream()
+                .map(GuestPath::parse)
+                .filter(guest -> guest != null && guest.id() == id)
+                .findFirst()
+                .map(guest -> earlier.get(guest.toString()));
+    }
+
+    /** Adds the secrets that stay behind when their owners are removed. */
+    private static void addSecrets(
+            Draft draft, RestorationPlan.Action action, List<String> findings) throws IOException {
+        for (ObjectChange edit :
+                ObjectFile.changes(action.path(), action.present(), action.wanted())) {
+            if (edit.effect() != ObjectChange.Effect.REMOVED || edit.key().isBuiltIn()) {
+                continue;
+            }
+            for (String path : SecretOwners.pathsOf(edit.key())) {
+                if (SecretOwners.in(path, draft.content(path)).contains(edit.key())) {
+                    findings.add(
+                            "file %s: its secret would go to the next %s"
+                                    .formatted(
+                                            Printable.path(path),
+                                            Printable.line(edit.key().toString())));
+                }
+            }
+        }
     }
 
     static RefusedException refusal(List<String> findings) {
@@ -73,7 +165,7 @@ final class NewFindings {
                 "resolve that first, or give 'jpmxcfs undo' the option --force");
     }
 
-    private static void addRemoval(Draft draft, GuestPath guest, List<String> findings)
+    private void addRemoval(Draft draft, GuestPath guest, List<String> findings)
             throws IOException {
         Map<String, String> settings = settings(draft.present(guest.toString()));
         String name = ObjectFile.keyOf(guest).toString();
@@ -110,7 +202,7 @@ final class NewFindings {
      * Adds the MAC addresses that a guest has only in a snapshot, gets again, and shares with
      * another guest. {@code check} counts snapshots, so it has no new finding for them.
      */
-    private static void addReactivatedCards(
+    private void addReactivatedCards(
             Draft draft, GuestPath guest, RestorationPlan.Action action, List<String> findings)
             throws IOException {
         for (String card : GuestDefinition.of(action.present().orElseThrow()).networkCards()) {
@@ -120,12 +212,16 @@ final class NewFindings {
             for (GuestPath other : draft.guests()) {
                 if (other.id() != guest.id()
                         && uses(other, draft.content(other.toString()), card)) {
-                    findings.add(
+                    boolean returns =
+                            uses(guest, earlier(guest.id()), card)
+                                    && uses(other, earlier(other.id()), card);
+                    add(
                             "%s: %s uses its network card %s"
                                     .formatted(
-                                            ObjectFile.keyOf(guest),
-                                            ObjectFile.keyOf(other),
-                                            card));
+                                            ObjectFile.keyOf(guest), ObjectFile.keyOf(other), card),
+                            returns,
+                            draft,
+                            findings);
                 }
             }
         }
@@ -139,19 +235,21 @@ final class NewFindings {
     }
 
     /** Adds a file if it is the firewall of a guest that does not exist. */
-    private static void addFirewall(Draft draft, String path, List<String> findings)
-            throws IOException {
-        ObjectFile.read(path, draft.content(path)).stream()
-                .flatMap(file -> file.objects().keySet().stream())
-                .filter(key -> key.kind() == ObjectKind.GUEST_FIREWALL)
-                .flatMapToLong(key -> key.guest().stream())
-                .filter(id -> draft.guest(id).isEmpty())
-                .findFirst()
-                .ifPresent(
-                        id ->
-                                findings.add(
-                                        "%s: it would apply to the next guest with the id %d"
-                                                .formatted(path, id)));
+    private void addFirewall(Draft draft, String path, List<String> findings) throws IOException {
+        OptionalLong id =
+                ObjectFile.read(path, draft.content(path)).stream()
+                        .flatMap(file -> file.objects().keySet().stream())
+                        .filter(key -> key.kind() == ObjectKind.GUEST_FIREWALL)
+                        .flatMapToLong(key -> key.guest().stream())
+                        .findFirst();
+        if (id.isPresent() && draft.guest(id.getAsLong()).isEmpty()) {
+            add(
+                    "%s: it would apply to the next guest with the id %d"
+                            .formatted(path, id.getAsLong()),
+                    earlier().containsKey(path) && earlier(id.getAsLong()).isEmpty(),
+                    draft,
+                    findings);
+        }
     }
 
     /** The volume of a linked clone is named {@code BASE/OWN}. */

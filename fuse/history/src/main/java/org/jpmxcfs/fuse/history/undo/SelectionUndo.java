@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
 
@@ -45,6 +46,8 @@ final class SelectionUndo {
     private final ChangeFilter filter;
     private final List<Change> changes = new ArrayList<>(); // newest first
     private final Map<Long, NewGuest> newGuests = new HashMap<>(); // by life
+
+    private NewFindings newFindings;
 
     // What earlier passes have learned.
     private final Map<NewGuest, String> stayingGuests = new HashMap<>(); // with the reason
@@ -71,8 +74,9 @@ final class SelectionUndo {
                         change -> !isSelectable(change) || changes.add(change));
         Set<String> statesLeft = removeStates(changes);
         Collections.reverse(changes);
-        context.versions().load(changes);
+        context.load(changes);
         findNewGuests();
+        newFindings = new NewFindings(context.past(), changes.stream().map(Change::head).toList());
         Draft present = new Draft(context.target());
         while (true) {
             int stayingCount = stayingGuests.size();
@@ -80,7 +84,7 @@ final class SelectionUndo {
             if (stayingGuests.size() > stayingCount) {
                 continue;
             }
-            List<String> findings = NewFindings.of(draft);
+            List<String> findings = newFindings.of(draft);
             if (context.options().isForced() || !avoidedFindings.addAll(findings)) {
                 statesLeft.forEach(draft::note);
                 withoutUser().ifPresent(draft::note);
@@ -232,15 +236,16 @@ final class SelectionUndo {
         }
         for (NewGuest guest : stayingGuests.keySet()) {
             if (change.head().number() > guest.creation.number()
-                    && NamedGuests.between(before, next, next.editsSince(before))
-                            .all()
-                            .contains(guest.life.path().id())) {
+                    && next.editsSince(before).values().stream()
+                            .flatMap(List::stream)
+                            .flatMap(edit -> NameUse.in(edit).stream())
+                            .anyMatch(use -> use.name().equals(guest.life.key().name()))) {
                 requireRemovable(guest, change);
             }
         }
         if (!avoidedFindings.isEmpty() && next.differsFrom(before)) {
             List<String> findings =
-                    NewFindings.of(next).stream().filter(avoidedFindings::contains).toList();
+                    newFindings.of(next).stream().filter(avoidedFindings::contains).toList();
             if (!findings.isEmpty()) {
                 throw NewFindings.refusal(findings);
             }

@@ -12,18 +12,24 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
  * @param acceptsPendingUndo whether a change that is set back, pending a restart of its guest, gets
  *     an empty plan with notes; otherwise it is refused
  * @param settings the only ones of a single change that are taken back; empty for all
+ * @param cascades whether the later changes that depend on a single change are taken back too
  */
 public record UndoOptions(
         boolean isForced,
         Function<ChangeHead, String> authors,
         boolean acceptsPendingUndo,
-        List<String> settings) {
+        List<String> settings,
+        boolean cascades) {
     /** For a reader who may know every author. */
     public UndoOptions(boolean isForced) {
-        this(isForced, ChangeHead::author, false, List.of());
+        this(isForced, ChangeHead::author, false, List.of(), false);
     }
 
     public UndoOptions withSettings(List<String> only) {
-        return new UndoOptions(isForced, authors, acceptsPendingUndo, only);
+        return new UndoOptions(isForced, authors, acceptsPendingUndo, only, cascades);
+    }
+
+    public UndoOptions withCascade(boolean isWanted) {
+        return new UndoOptions(isForced, authors, acceptsPendingUndo, settings, isWanted);
     }
 }

@@ -1,14 +1,11 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.EditSearch;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.CompleteListing;
@@ -43,7 +40,9 @@ public final class UndoPlanner {
         this.context =
                 new ChangeUndo.Context(
                         view,
+                        past,
                         new FileVersions(past.timeline(), progress),
+                        new NameIndex(view),
                         StateFiles.in(past),
                         target,
                         options);
@@ -52,7 +51,8 @@ public final class UndoPlanner {
     /**
      * Plans to undo the change that an entry is part of.
      *
-     * @throws RefusedException if there is no such change, or if it cannot be undone
+     * @throws RefusedException if there is no such change, or if it cannot be undone; a {@link
+     *     DependentChangesException} if later changes depend on it
      */
     public UndoPlan of(long number) throws IOException {
         return plan(find(number), Optional.empty());
@@ -119,35 +119,6 @@ public final class UndoPlanner {
     }
 
     private UndoPlan plan(Change change, Optional<String> named) throws IOException {
-        context.versions().load(List.of(change));
-        try {
-            Change part =
-                    ChosenSettings.of(change, context.options().settings(), context.versions());
-            ChangeUndo undo = new ChangeUndo(context, part, named, true);
-            Draft present = new Draft(context.target());
-            Draft draft = undo.applyTo(present, Set.of(), Set.of());
-            RestorationPlan files = draft.plan();
-            if (files.actions().isEmpty()) {
-                undo.requireUndone(present);
-            }
-            List<String> findings = NewFindings.of(draft);
-            if (!findings.isEmpty() && !context.options().isForced()) {
-                throw NewFindings.refusal(findings);
-            }
-            undo.statesLeft().forEach(draft::note);
-            undo.secretsBetween(present, draft).forEach(draft::note);
-            return new UndoPlan(
-                    List.of(change.head()),
-                    List.of(),
-                    draft.notes(),
-                    findings,
-                    files,
-                    !part.equals(change));
-        } catch (RefusedException refused) {
-            throw new RefusedException(
-                    "change %s cannot be undone: %s"
-                            .formatted(change.head().label(), refused.reason()),
-                    refused.remedy());
-        }
+        return new SingleUndo(context, change, named).plan();
     }
 }

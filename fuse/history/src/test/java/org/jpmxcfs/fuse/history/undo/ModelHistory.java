@@ -4,6 +4,7 @@ import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.toSet;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -57,29 +58,43 @@ final class ModelHistory {
     }
 
     /**
-     * The facts of the same history without one change. Later edits that reverse each other count
-     * as not made, so they do not keep the value of the omitted change.
+     * The facts of the same history without some changes. Later edits that reverse each other count
+     * as not made, so they do not keep the value of an omitted change.
      */
-    Map<Fact, String> factsWithout(long omitted) {
+    Map<Fact, String> factsWithout(List<Long> omitted) {
         ModelCluster replay = new ModelCluster();
-        steps.headMap(omitted).values().forEach(step -> step.operation.effect().accept(replay));
-        Step made = steps.get(omitted);
-        made.operation.ifUndone().accept(replay);
-        Step undone = new Step(made.operation, replay.facts(), made.after);
-        steps.tailMap(omitted + 1).values().forEach(step -> step.operation.effect().accept(replay));
+        SortedMap<Long, Step> undone = new TreeMap<>(Comparator.reverseOrder());
+        steps.forEach(
+                (number, step) -> {
+                    if (omitted.contains(number)) {
+                        step.operation.ifUndone().accept(replay);
+                        undone.put(number, new Step(step.operation, replay.facts(), step.after));
+                    } else {
+                        step.operation.effect().accept(replay);
+                    }
+                });
         Map<Fact, String> facts = replay.facts();
         Set<String> owners = facts.keySet().stream().map(Fact::owner).collect(toSet());
-        Stream.concat(undone.before.keySet().stream(), undone.after.keySet().stream())
-                .filter(fact -> owners.contains(fact.owner()) && undone.changes(fact))
-                .filter(fact -> isEditedBack(fact, omitted))
-                .forEach(fact -> facts.compute(fact, (same, replayed) -> undone.before.get(fact)));
+        undone.forEach(
+                (number, step) ->
+                        Stream.concat(step.before.keySet().stream(), step.after.keySet().stream())
+                                .filter(fact -> owners.contains(fact.owner()) && step.changes(fact))
+                                .filter(fact -> isEditedBack(fact, number, omitted))
+                                .forEach(
+                                        fact ->
+                                                facts.compute(
+                                                        fact,
+                                                        (same, replayed) ->
+                                                                step.before.get(fact))));
         return facts;
     }
 
     /** Whether a fact has later changes, and an edit has exactly reversed each of them. */
-    private boolean isEditedBack(Fact fact, long since) {
+    private boolean isEditedBack(Fact fact, long since, List<Long> omitted) {
         List<Step> later =
-                steps.tailMap(since + 1).values().stream()
+                steps.tailMap(since + 1).keySet().stream()
+                        .filter(not(omitted::contains))
+                        .map(steps::get)
                         .filter(step -> step.changes(fact))
                         .toList();
         Deque<Step> standing = new ArrayDeque<>();

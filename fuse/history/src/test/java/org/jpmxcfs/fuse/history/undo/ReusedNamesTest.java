@@ -100,7 +100,9 @@ class ReusedNamesTest {
         long moved = save(GUEST, CARD + "vmbr0");
         long removed = save(VNETS, "");
 
-        assertContains("vm 103: vnet lan was removed by change " + removed, bench.refusal(moved));
+        assertContains(
+                "vm 103: vnet lan was removed, by anna@pve in change " + bench.label(removed),
+                bench.refusal(moved));
 
         bench.undo(removed);
         bench.undo(moved);

@@ -108,7 +108,7 @@ class SelectionUndoTest {
         assertEquals(
                 List.of("datacenter.cfg"),
                 plan.files().actions().stream().map(RestorationPlan.Action::path).toList());
-        assertContains("ha/resources.cfg", plan.skipped().get(4).reason());
+        assertContains("ha 103 uses vm 103", plan.skipped().get(4).reason());
         assertEquals(List.of(), plan.findings());
         assertEquals("(missing)", wanted(forced, GUEST));
         assertFalse(forced.findings().isEmpty());

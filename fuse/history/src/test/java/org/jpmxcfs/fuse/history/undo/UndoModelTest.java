@@ -20,6 +20,7 @@ import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.undo.ModelAdministrator.Operation;
 import org.jpmxcfs.fuse.history.undo.ModelCluster.Fact;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
@@ -33,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Each undo in a random history is refused, or gives the same history without that change: the same
- * settings, pools, permissions and firewall rules, and each disk with its newest data. {@code
- * -Dundo.histories=N} asks for more histories.
+ * settings, pools, permissions and firewall rules, and each disk with its newest data. A cascade
+ * gives the history without all of its changes. {@code -Dundo.histories=N} asks for more histories.
  */
 class UndoModelTest {
     private static final int HISTORIES = Integer.getInteger("undo.histories", 12);
@@ -48,6 +49,7 @@ class UndoModelTest {
     private final Random random = TestSeed.random();
     private int undoneCount;
     private int refusedCount;
+    private int cascadeCount;
 
     @Test
     void shouldGiveTheHistoryWithoutAChangeOrRefuse(@TempDir Path directory) throws IOException {
@@ -57,11 +59,13 @@ class UndoModelTest {
             }
         }
 
-        System.out.printf("%d undone, %d refused%n", undoneCount, refusedCount);
+        System.out.printf(
+                "%d undone, %d refused, %d of them with a cascade%n",
+                undoneCount, refusedCount, cascadeCount);
         assertTrue(
                 undoneCount > HISTORIES * CHANGES / 6,
                 "only %d were undone".formatted(undoneCount));
-        assertTrue(refusedCount > 0);
+        assertTrue(cascadeCount > 0 && refusedCount > cascadeCount);
     }
 
     private void checkHistory(UndoBench bench) throws IOException {
@@ -73,17 +77,25 @@ class UndoModelTest {
             UndoPlan plan;
             try {
                 plan = bench.plan(undo -> undo.of(number));
+            } catch (DependentChangesException refused) {
+                refusedCount++;
+                if (refused.cascade().isEmpty()) {
+                    continue;
+                }
+                plan = refused.cascade().get();
+                cascadeCount++;
             } catch (RefusedException refused) {
                 refusedCount++;
                 continue;
             }
+            List<Long> omitted = plan.changes().stream().map(ChangeHead::number).toList();
             Map<String, String> result = resultOf(plan, present);
-            Map<Fact, String> expected = history.factsWithout(number);
-            String story = "undo of %d after%n%s".formatted(number, history);
+            Map<Fact, String> expected = history.factsWithout(omitted);
+            String story = "undo of %s after%n%s".formatted(omitted, history);
             assertEquals(model.lines(expected), factsIn(result), story);
             assertEquals(List.of(), duplicatesIn(expected), story);
             assertRestIsKept(present, result, story);
-            undoneCount += plan.isEmpty() ? 0 : 1;
+            undoneCount += plan.isEmpty() || omitted.size() > 1 ? 0 : 1;
             last = plan.isEmpty() ? last : Optional.of(plan);
         }
         assertEquals(present, bench.tree());

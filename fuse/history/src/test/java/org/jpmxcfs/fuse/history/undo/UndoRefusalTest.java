@@ -118,9 +118,9 @@ class UndoRefusalTest {
         long created = bench.save("storage.cfg", STORAGES + "\nnfs: new\n\tcontent images\n");
         bench.save(GUEST, "scsi0: new:103/vm-103-disk-0.raw\n");
 
-        assertContains("103.conf, line 1: names storage new", bench.refusal(created));
+        assertContains("vm 103 uses storage new", bench.refusal(created));
         UndoReport forced = bench.carryOut(bench.plan(true, undo -> undo.of(created)));
-        assertEquals(1, forced.findings().size(), forced::toString);
+        assertContains("103.conf, line 1: names storage new", forced.findings().toString());
         assertEquals(STORAGES, bench.text("storage.cfg"));
     }
 
@@ -137,7 +137,7 @@ class UndoRefusalTest {
                     user.cfg | pool:a::103::~pool:b:::: | pool:a::::~pool:b:::: \
                         | pool:a::::~pool:b::103:: | guest 103 is in several pools
                     user.cfg | pool:a:::: | pool:a::::~pool:b:::: | pool:a::::~pool:b::::~pool:b/c:::: \
-                        | pool b/c: it is nested in pool b
+                        | pool b/c uses pool b
                     nodes/a/qemu-server/103.conf | cores: 2 | cores: 8 | cores: 8~sockets: 2~vcpus: 5 \
                         | vcpus exceeds its cores
                     jobs.cfg | vzdump: j~\tvmid 103,104 | vzdump: j~\tvmid 104 | vzdump: j~\tall 1 \
@@ -157,9 +157,8 @@ class UndoRefusalTest {
 
         bench.save(path, later.replace('~', '\n') + "\n");
 
-        String refusal = bench.refusal(change);
-        assertContains("it would add a finding", refusal);
-        assertContains(finding, refusal);
+        assertContains("--force", bench.refusal(change));
+        assertContains(finding, forcedFindings(change));
     }
 
     @ParameterizedTest
@@ -190,14 +189,14 @@ class UndoRefusalTest {
 
         bench.save(GUEST, "net0: virtio=BC:24:11:00:00:01,bridge=lan\n");
 
-        assertContains("vm 103: it is connected to vnet lan", bench.refusal(created));
+        assertContains("vm 103 uses vnet lan", bench.refusal(created));
     }
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"12 2 - 3", "12 2 32 3", "213 23 2 24"})
     void shouldNotTakeANewRuleForTheEditedNeighbourOfOneThatReturns(String versions)
             throws IOException {
-        assertContains("undo that one first", bench.refusal(saveRules(versions).get(1)));
+        assertContains("was set again", bench.refusal(saveRules(versions).get(1)));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -225,7 +224,7 @@ class UndoRefusalTest {
 
         bench.save("user.cfg", USERS + "user:joe@corp:1:0::::::\n");
 
-        assertContains("user joe@corp: it logs in through realm corp", bench.refusal(created));
+        assertContains("user joe@corp uses realm corp", bench.refusal(created));
     }
 
     @Test
@@ -237,7 +236,7 @@ class UndoRefusalTest {
 
         bench.save("sdn/subnets.cfg", "subnet: z-10.1.0.0-24\n");
 
-        assertContains("it depends on the ipam of zone z", bench.refusal(chosen));
+        assertContains("subnet z-10.1.0.0-24 uses zone z", bench.refusal(chosen));
     }
 
     @Test
@@ -246,7 +245,7 @@ class UndoRefusalTest {
         long created = bench.save("virtual-guest/cpu-models.conf", "cpu-model: own\n");
         bench.save(GUEST, "cpu: custom-own\n");
 
-        assertContains("names cpu model own", bench.refusal(created));
+        assertContains("vm 103 uses cpu-model own", bench.refusal(created));
     }
 
     @Test
@@ -270,7 +269,7 @@ class UndoRefusalTest {
         bench.save("firewall/103.fw", "[OPTIONS]\nenable: 1\n");
         bench.save("user.cfg", USERS + "acl:1:/vms/103:ben@pve:PVEVMAdmin:\n");
 
-        String refusal = bench.refusal(created);
+        String refusal = bench.refusal(created) + forcedFindings(created);
 
         for (String part :
                 List.of(
@@ -351,7 +350,8 @@ class UndoRefusalTest {
                     files.delete(GUEST);
                 });
 
-        assertContains("it would apply to the next guest", bench.refusal(deleted));
+        assertContains("vm 103 was removed", bench.refusal(deleted));
+        assertContains("it would apply to the next guest", forcedFindings(deleted));
     }
 
     @Test
@@ -402,6 +402,10 @@ class UndoRefusalTest {
         assertEquals(
                 List.of("%s: its earlier secret in %s comes back".formatted(owner, setting)),
                 bench.plan(undo -> undo.of(removed)).notes());
+    }
+
+    private String forcedFindings(long change) throws IOException {
+        return bench.plan(true, undo -> undo.of(change)).findings().toString();
     }
 
     private long task(String task, String configuration) throws IOException {

@@ -362,10 +362,8 @@ class UndoTest {
         assertContains(
                 "in change " + bench.label(sameSetting) + "; undo that one first, or '",
                 bench.refusal(edit));
-        assertTrue(
-                bench.refusal(created)
-                        .endsWith(
-                                "in change " + bench.label(sameObject) + "; undo that one first"));
+        assertContains(
+                "in change " + bench.label(sameObject) + "; the changes", bench.refusal(created));
     }
 
     @Test
