@@ -83,6 +83,21 @@ class UndoCommandIT {
         assertEquals("keyboard: de\n", Files.readString(file));
     }
 
+    @Test
+    void shouldTakeBackDependentChangesOnlyIfAskedTo() throws IOException {
+        Path users = Files.writeString(daemon.mount("user.cfg"), "pool:lab::::\n");
+        String created = firstRow(undo("user.cfg").requireSuccess()).group(2);
+        Path jobs = Files.writeString(daemon.mount("jobs.cfg"), "vzdump: j\n\tpool lab\n");
+
+        CommandRun refused = undo(created, "--yes");
+
+        assertEquals(1, refused.status(), refused::toString);
+        assertTrue(refused.err().contains("undo " + created + " --cascade'"), refused.err());
+        assertTrue(Files.exists(users) && Files.exists(jobs));
+        undo(created, "--cascade", "--yes").requireSuccess();
+        assertFalse(Files.exists(users) || Files.exists(jobs));
+    }
+
     private CommandRun undo(String... arguments) {
         return InProcess.run(
                 Stream.concat(Stream.of("undo", "--mount=" + daemon.mount()), Stream.of(arguments))

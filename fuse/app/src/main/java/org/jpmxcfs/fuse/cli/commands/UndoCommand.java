@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.undo.DependentChangesException;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -99,8 +100,14 @@ public final class UndoCommand extends PrintingCommand {
 
     @Option(
             names = "--force",
-            description = "Undo even if that adds a finding, such as a dangling reference.")
+            description =
+                    "Undo even if that adds a finding, or if a later change uses what it alters.")
     private boolean isForced;
+
+    @Option(
+            names = "--cascade",
+            description = "Also take back the later changes that depend on CHANGE.")
+    private boolean cascades;
 
     @Mixin private YesOption yes;
     @Mixin private ApiOption api;
@@ -115,8 +122,10 @@ public final class UndoCommand extends PrintingCommand {
         if (word.isPresent() == by.isPresent()) {
             throw misuse("give either a change or --by");
         }
-        if (by.isPresent() && !settings.isEmpty()) {
-            throw misuse("--setting needs one change, and cannot be combined with --by");
+        if (by.isPresent() && (cascades || !settings.isEmpty())) {
+            throw misuse(
+                    (cascades ? "--cascade" : "--setting")
+                            + " needs one change, and cannot be combined with --by");
         }
         Optional<Moment> change = word.flatMap(Moment::parseChange);
         if (path.isPresent() && change.isEmpty()) {
@@ -126,24 +135,31 @@ public final class UndoCommand extends PrintingCommand {
         TreePath treePath = named.isPresent() ? TreePath.of(named.get()) : new TreePath("", null);
         LiveMount mount = treePath.mount() == null ? mountOption.find() : treePath.mount();
         RestorationTarget target = api.target(mount);
-        Optional<UndoPlan> plan =
-                NodeHistory.read(
-                        mount.data(),
-                        reading(),
-                        history -> {
-                            if (word.isPresent()
-                                    && listsChoices(history, change, treePath.name())) {
-                                return Optional.empty();
-                            }
-                            return Optional.of(
-                                    history.planUndo(
-                                            target,
-                                            new UndoOptions(isForced).withSettings(settings),
-                                            choice(history, change, treePath.name())));
-                        });
+        UndoOptions options =
+                new UndoOptions(isForced).withSettings(settings).withCascade(cascades);
+        UndoDialogue dialogue = new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask);
+        Optional<UndoPlan> plan;
+        try {
+            plan =
+                    NodeHistory.read(
+                            mount.data(),
+                            reading(),
+                            history -> {
+                                if (word.isPresent()
+                                        && listsChoices(history, change, treePath.name())) {
+                                    return Optional.empty();
+                                }
+                                return Optional.of(
+                                        history.planUndo(
+                                                target,
+                                                options,
+                                                choice(history, change, treePath.name())));
+                            });
+        } catch (DependentChangesException refused) {
+            plan = Optional.of(dialogue.offer(refused, yes.willAsk()));
+        }
         if (plan.isPresent()) {
-            new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask)
-                    .run(plan.get(), mount.status());
+            dialogue.run(plan.get(), mount.status());
         }
     }
 

@@ -27,10 +27,15 @@ public final class YesOption {
         if (isGiven) {
             return;
         }
-        if (!Terminal.isAt(Terminal.INPUT) || !Terminal.isAt(Terminal.OUTPUT)) {
+        if (!willAsk()) {
             throw new UserException(NO_TERMINAL);
         }
         prompt(question);
+    }
+
+    /** Whether {@link #ask} will ask. */
+    public boolean willAsk() {
+        return !isGiven && Terminal.isAt(Terminal.INPUT) && Terminal.isAt(Terminal.OUTPUT);
     }
 
     /**

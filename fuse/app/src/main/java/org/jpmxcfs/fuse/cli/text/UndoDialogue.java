@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.history.undo.DependentChangesException;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.UndoReport;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -54,6 +55,19 @@ public record UndoDialogue(
             out.println(StatusJson.tree(report));
         }
         requireWhole(report);
+    }
+
+    /**
+     * Returns the plan with the dependent changes if a person will confirm it; otherwise refuses.
+     */
+    public UndoPlan offer(DependentChangesException refused, boolean willAsk)
+            throws DependentChangesException {
+        if (refused.cascade().isEmpty() || !willAsk || isDry || isJson) {
+            throw refused;
+        }
+        out.println("Note: " + refused.reason());
+        out.println("These changes can be undone together:");
+        return refused.cascade().get();
     }
 
     private static void requireWhole(UndoReport report) throws UserException {
