@@ -63,6 +63,7 @@ public record TabUndo(
                 boolean isSent =
                         GuestUpdate.isForApi(change)
                                 && !update.changesSlot()
+                                && !update.exchangesDisk()
                                 && Disclosure.TAB.shows(kind, change.name())
                                 && (user.isRoot() || !needsRoot(change));
                 (isSent ? settings : forRoot)

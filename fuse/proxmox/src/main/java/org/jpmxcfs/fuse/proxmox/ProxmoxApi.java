@@ -9,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,7 +47,7 @@ public final class ProxmoxApi {
 
     private final Path pvesh;
     private final boolean runsAsService;
-    private final Map<String, Optional<JsonNode>> answers = new HashMap<>();
+    private final Map<List<String>, Optional<JsonNode>> answers = new HashMap<>();
 
     public ProxmoxApi(Path pvesh) {
         this(pvesh, false);
@@ -87,13 +90,42 @@ public final class ProxmoxApi {
                 .map(status -> !status.path("status").asText().equals("stopped"));
     }
 
-    /** Whether a storage answers on this node, and does not have the volume. */
+    /** Whether a storage answers on a node and lacks the volume, or this node lacks the path. */
     public boolean isDestroyed(String node, String volume) {
+        if (volume.startsWith("/")) {
+            // A sandbox may hide it.
+            return !runsAsService
+                    && isAscii(volume)
+                    && Files.notExists(Path.of(volume))
+                    && isLocal(node);
+        }
         String storage = volume.substring(0, volume.indexOf(':'));
         return get("/nodes/%s/storage/%s/content".formatted(node, storage))
                 .filter(JsonNode::isArray)
                 .map(content -> !content.findValuesAsText("volid").contains(volume))
                 .orElse(false);
+    }
+
+    /** False only if a guest has had no task since a time, and has not restarted by itself. */
+    public boolean mayHaveStarted(GuestPath guest, Instant since) {
+        long ageSeconds = Duration.between(since, Instant.now()).toSeconds();
+        String tasks = "/nodes/%s/tasks".formatted(guest.node());
+        long second = since.getEpochSecond();
+        boolean isStoppedOrOlder =
+                get(route(guest) + "/status/current")
+                        .filter(
+                                it ->
+                                        it.path("status").asText().equals("stopped")
+                                                || it.path("uptime").asLong() > ageSeconds)
+                        .isPresent();
+        // The list is rotated, so it must still have a task from before that time.
+        return !isStoppedOrOlder
+                || get(tasks, "--source=all", "--vmid=" + guest.id(), "--since=" + second)
+                        .filter(it -> it.isArray() && it.isEmpty())
+                        .isEmpty()
+                || get(tasks, "--source=all", "--limit=1", "--until=" + second)
+                        .filter(it -> it.has(0))
+                        .isEmpty();
     }
 
     /**
@@ -142,13 +174,15 @@ public final class ProxmoxApi {
         return "/nodes/%s/%s/%d".formatted(guest.node(), guest.type().label(), guest.id());
     }
 
-    private Optional<JsonNode> get(String route) {
-        return answers.computeIfAbsent(route, this::ask);
+    private Optional<JsonNode> get(String route, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("get", route, "--output-format=json"));
+        arguments.addAll(List.of(options));
+        return answers.computeIfAbsent(arguments, this::ask);
     }
 
-    private Optional<JsonNode> ask(String route) {
+    private Optional<JsonNode> ask(List<String> arguments) {
         try {
-            List<String> lines = run(List.of("get", route, "--output-format=json"));
+            List<String> lines = run(arguments);
             // Warnings come first.
             return lines.isEmpty()
                     ? Optional.empty()

@@ -7,6 +7,11 @@ import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 
 /** What follows from the type of a storage in {@code storage.cfg}. */
 public final class StorageTypes {
+    public static final String PATH = "storage.cfg";
+
+    /** The storage that exists without a definition. */
+    public static final String BUILT_IN = "local";
+
     /** Of one machine unless they say otherwise; others may be shared. */
     private static final Set<String> LOCAL = Set.of("dir", "btrfs", "lvm", "lvmthin", "zfspool");
 

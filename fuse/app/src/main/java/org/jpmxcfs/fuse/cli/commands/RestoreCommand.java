@@ -239,8 +239,12 @@ public final class RestoreCommand extends PrintingCommand {
         new PlanOutput(isDry ? people : err).preview(items, plan.notes(), findings);
         if (plan.actions().isEmpty()) {
             people.println(
-                    Printable.path(planned.name())
-                            + ": is as it was then, nothing to do; 'jpmxcfs undo' takes back what a change did");
+                    "%s: %s, nothing to do; 'jpmxcfs undo' takes back what a change did"
+                            .formatted(
+                                    Printable.path(planned.name()),
+                                    plan.notes().isEmpty() && plan.kept().isEmpty()
+                                            ? "is as it was then"
+                                            : "differs only in what a restore keeps"));
         } else if (!isDry && !items.isEmpty()) {
             yes.askIfTyped("Restore it?");
         }

@@ -20,7 +20,6 @@ import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.proxmox.OwnPortRule;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -211,16 +210,6 @@ record FileUndo(
         if (present.isEmpty() && reversal.content().isPresent()) {
             file.guest().ifPresent(owner -> draft.bringBack(guest.id(), owner.life()));
         }
-        if (!from.node().equals(to.node()) && !from.node().equals(guest.node())) {
-            draft.note(
-                    "%s stays on %s, where it may be running; '%s migrate %d %s' moves it back"
-                            .formatted(
-                                    ObjectFile.keyOf(guest),
-                                    guest.node(),
-                                    guest.type().command(),
-                                    guest.id(),
-                                    from.node()));
-        }
     }
 
     /** Whether the change is of the guest that has the id now, or that the draft brings back. */
@@ -247,6 +236,7 @@ record FileUndo(
         }
         draft.put(path, reversal.content());
         reversal.notes().forEach(draft::note);
+        reversal.findings().forEach(draft::addFinding);
     }
 
     /**

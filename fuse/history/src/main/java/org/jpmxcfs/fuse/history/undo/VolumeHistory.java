@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.undo.plan.DiskExchanges;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.VolumeFacts;
@@ -29,8 +30,13 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.fuse.proxmox.StorageTypes;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -64,15 +70,50 @@ record VolumeHistory(
                 target.destroyedVolumes(guest),
                 target.api().isPresent(),
                 mayAllocate(head),
+                !mayAllocate(head),
                 hasReplacedData(),
                 created(later),
                 copies(later),
                 otherGuests(touched, draft),
-                formerGuests());
+                formerGuests(),
+                dispensable(target));
+    }
+
+    /** The sources that the change put in place of others, and that have no data of their own. */
+    Set<String> dispensable(RestorationTarget target) throws IOException {
+        // The tasks of a guest are known only to the node that ran them.
+        Optional<Instant> editedAt =
+                Optional.of(Instant.ofEpochMilli(head.timeMillis()))
+                        .filter(time -> !mayAllocate(head) && file.path().equals(guest.toString()));
+        return new DiskExchanges(target, guest, editedAt, this::lastDefinition)
+                .dispensable(versions.before(file), versions.after(file));
+    }
+
+    /** A storage as it was before it was last removed. */
+    private Optional<Section> lastDefinition(String id) throws IOException {
+        String path = StorageTypes.PATH;
+        ObjectKey key = new ObjectKey(ObjectKind.STORAGE, id);
+        List<Change> changes = new ArrayList<>();
+        view.forEach(
+                ChangeQuery.of(new Subject.OfPath(path), ChangeFilter.ALL),
+                change -> {
+                    for (ChangedFile part : change.files()) {
+                        if (part.objects().stream().anyMatch(it -> it.key().equals(key))) {
+                            changes.add(new Change(change.head(), List.of(part)));
+                        }
+                    }
+                    return true;
+                });
+        if (changes.isEmpty()) {
+            return Optional.empty();
+        }
+        Change removal = changes.get(changes.size() - 1);
+        versions.load(List.of(removal));
+        return SectionFile.of(path, versions.before(removal.files().get(0))).find(id);
     }
 
     /** Proxmox allocates and frees volumes; an editor and an undo only name them. */
-    private static boolean mayAllocate(ChangeHead change) {
+    static boolean mayAllocate(ChangeHead change) {
         return change.undo().isEmpty()
                 && !(change.by().isKnown() && Programs.isByHand(change.by()));
     }

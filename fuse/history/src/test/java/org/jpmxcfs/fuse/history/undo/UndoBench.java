@@ -92,7 +92,12 @@ final class UndoBench implements AutoCloseable {
 
     /** From now on, a script stands in for Proxmox's API and gives this answer to all questions. */
     void answerByApi(String json) throws IOException {
-        Files.writeString(pvesh, "#!/bin/sh\necho '" + json + "'\n");
+        answerByScript("echo '" + json + "'");
+    }
+
+    /** The same with a shell script, which gets the arguments of {@code pvesh}. */
+    void answerByScript(String script) throws IOException {
+        Files.writeString(pvesh, "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(pvesh, PosixFilePermissions.fromString("rwx------"));
         api = Optional.of(new ProxmoxApi(pvesh));
     }
@@ -178,7 +183,7 @@ final class UndoBench implements AutoCloseable {
     RestorationPlan restoration(String path, long index, boolean isExact) throws IOException {
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
-            RestorationTarget target = RestorationTarget.of(files());
+            RestorationTarget target = new RestorationTarget(files(), api);
             return RestorationPlan.of(
                     past,
                     path,

@@ -75,7 +75,7 @@ class VolumeHistoryTest {
                 files -> files.replace(DB, Names.toBytes(UNUSED + moved)));
         bench.save(DB, ATTACHED + moved);
 
-        assertContains("'qm set 103 --delete scsi1' detaches it", bench.refusal(added));
+        assertContains("has another volume of the name", bench.refusal(added));
     }
 
     @Test
@@ -84,9 +84,9 @@ class VolumeHistoryTest {
         long gained = bench.save(Author.UNKNOWN, WEB, BARE + "scsi0: drbd:pm-0a1b_104,size=1G\n");
 
         assertContains("destroyed or given to another guest", bench.refusal(lost));
-        assertContains("'qm disk move 104 scsi0 --target-vmid 103'", bench.refusal(gained));
+        assertContains("seems to have come from guest 103", bench.refusal(gained));
         bench.answerByApi("[]");
-        assertContains("'qm disk move GUEST DISK --target-vmid 103'", bench.refusal(lost));
+        assertContains("reassign it from the guest that has its data", bench.refusal(lost));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
 import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
@@ -96,7 +97,7 @@ public final class ObjectsTarget implements FuzzTarget {
                 if (GuestPath.parse(path) == null) {
                     FileReversal.of(versions);
                 } else {
-                    GuestReversal.of(versions, VolumeFacts.of(volume -> false));
+                    GuestReversal.of(versions, VolumeFacts.of(volume -> false, Set.of()));
                 }
             } catch (ConflictException | RefusedException refused) {
                 // The user is told what is in the way.

@@ -26,8 +26,11 @@ import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.undo.reversal.VolumeFacts;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
+import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.fuse.proxmox.StorageTypes;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.RemovedContent;
@@ -75,8 +78,9 @@ final class ActionPlanner {
     private final List<String> notes = new ArrayList<>();
     private final Set<Long> moved = new TreeSet<>(); // guests that have come here from another node
     private final Set<Long> planned = new HashSet<>(); // guests
-    private GuestIds presentGuests; // null unless a past state is restored, as the next four
+    private GuestIds presentGuests; // null unless a past state is restored, as the next five
     private Map<Long, GuestPath> pastGuests;
+    private SectionFile pastStorages;
     private GuestLives lives;
     private StateFiles states;
     private long pastIndex;
@@ -97,6 +101,7 @@ final class ActionPlanner {
             throws IOException {
         presentGuests = GuestIds.of(now);
         pastGuests = then.guests();
+        pastStorages = SectionFile.of(StorageTypes.PATH, then.content(StorageTypes.PATH));
         this.lives = lives;
         this.states = states;
         pastIndex = then.index();
@@ -139,6 +144,9 @@ final class ActionPlanner {
     }
 
     private RestorationPlan result() throws IOException {
+        if (pastGuests != null) {
+            RenamedStorages.keepWithGuests(actions, now);
+        }
         dropCopiedUids();
         // Deletions first, because a guest can only be restored if it is not configured elsewhere.
         return new RestorationPlan(
@@ -285,21 +293,31 @@ final class ActionPlanner {
                 throw GuestLives.anotherGuest(past, guest, then.index());
             }
             Versions versions = new Versions(path, Optional.of(content), present, present);
-            Reversal reversal = GuestReversal.restored(versions, target.destroyedVolumes(guest));
+            Set<String> dispensable =
+                    new DiskExchanges(target, guest, Optional.empty(), pastStorages::find)
+                            .dispensable(versions.before(), present);
+            Reversal reversal =
+                    GuestReversal.restored(
+                            versions, VolumeFacts.of(target.destroyedVolumes(guest), dispensable));
             notes.addAll(reversal.notes());
             if (present.isPresent() && !Versions.isSame(reversal.content(), present)) {
                 RestorationTarget.requireUnlocked(guest, present.get());
             }
             addParents(path);
             addFile(path, reversal.content().orElseThrow());
+            if (!reversal.findings().isEmpty()) {
+                Action rest = new Action(Kind.REPLACE, path, content, reversal.content());
+                actions.add(rest.refused("a disk stays as it is; the notes say why"));
+            } else if (reversal.notes().isEmpty()
+                    && Versions.isSame(reversal.content(), present)
+                    && !Versions.isSame(versions.before(), present)) {
+                notes.add(
+                        "%s differs only in what stays, such as its lock or the order of its lines"
+                                .formatted(ObjectFile.keyOf(guest)));
+            }
         } catch (RefusedException | ConflictException refused) {
             actions.add(
-                    new Action(
-                            Kind.REPLACE,
-                            path,
-                            content,
-                            present,
-                            Optional.of(refused.getMessage())));
+                    new Action(Kind.REPLACE, path, content, present).refused(refused.getMessage()));
         }
         if (!guest.equals(past)) {
             notes.add(
@@ -387,12 +405,8 @@ final class ActionPlanner {
             target.requireStopped(guest);
         } catch (RefusedException refused) {
             deletions.add(
-                    new Action(
-                            Kind.DELETE,
-                            guest.toString(),
-                            null,
-                            Optional.of(content),
-                            Optional.of(refused.getMessage())));
+                    new Action(Kind.DELETE, guest.toString(), null, Optional.of(content))
+                            .refused(refused.getMessage()));
             return false;
         }
         addDeletion(guest.toString());

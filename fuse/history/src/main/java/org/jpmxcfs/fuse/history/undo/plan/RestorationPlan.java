@@ -82,6 +82,10 @@ public final class RestorationPlan {
             this(kind, path, content, present, Optional.empty());
         }
 
+        Action refused(String why) {
+            return new Action(kind, path, content, present, Optional.of(why));
+        }
+
         /** The present size; 0 if there is no file. */
         public long sizeNow() {
             return present.map(bytes -> bytes.length).orElse(0);

@@ -15,19 +15,21 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
-import org.jpmxcfs.materializer.views.GuestType;
 
 /**
  * Takes back what a change did to the disks of a guest, without misplacing any data.
  *
  * <p>The <em>source</em> of a disk is its volume, or the path of a passed-through device or bind
- * mount. A slot never gets one source in place of another, a volume returns only if it is still the
- * same one, and a detached volume stays listed as unused. A disk that cannot go back stays as it
- * is, and is reported as an obstacle.
+ * mount. A slot gets its former source back only if no data are lost, a volume returns only if it
+ * is still the same one, and a detached volume stays listed as unused. A disk that cannot go back
+ * stays as it is, and is reported as an obstacle.
  */
 final class GuestDisks {
     /** The options that describe the content of a volume: its size, and enrolled certificates. */
     private static final Set<String> MEASURED = Set.of("size", "ms-cert");
+
+    /** The volume with the memory of a snapshot. */
+    private static final String SAVED_MEMORY = "vmstate";
 
     private final GuestPath guest;
     private final ObjectKey key;
@@ -36,6 +38,7 @@ final class GuestDisks {
     private final GuestSettings present;
     private final VolumeFacts volumes;
     private final List<String> notes = new ArrayList<>();
+    private final List<String> findings = new ArrayList<>();
     private final List<RefusedException> obstacles = new ArrayList<>();
 
     GuestDisks(
@@ -56,12 +59,19 @@ final class GuestDisks {
         return List.copyOf(notes);
     }
 
+    List<String> findings() {
+        return List.copyOf(findings);
+    }
+
     List<RefusedException> obstacles() {
         return List.copyOf(obstacles);
     }
 
     /** The volume or host path with the data of a setting; empty for CDs and other settings. */
-    private static Optional<String> sourceOf(String setting, Optional<String> value) {
+    static Optional<String> sourceOf(String setting, Optional<String> value) {
+        if (setting.equals(SAVED_MEMORY)) {
+            return value.filter(text -> text.contains(":"));
+        }
         return Disk.of(setting, value)
                 .map(Disk::volume)
                 .or(
@@ -88,8 +98,10 @@ final class GuestDisks {
             return withOldOptions(change, old.get());
         }
         boolean isOnlyPending = old.equals(sourceOf(slot, present.active(slot)));
-        if (isExchange(change) && next.equals(current) && !isOnlyPending) {
-            obstacles.add(exchange(slot, old.orElseThrow(), next.orElseThrow()));
+        if (isExchange(change)
+                && next.equals(current)
+                && !isOnlyPending
+                && !canExchange(key, change)) {
             return now;
         }
         if (current.isPresent()
@@ -161,15 +173,23 @@ final class GuestDisks {
                         .collect(Collectors.joining());
     }
 
-    private RefusedException exchange(String slot, String old, String next) {
-        String attach = "'%s set %d --%s %s'".formatted(command(), guest.id(), slot, old);
-        return new RefusedException(
+    /** Whether a slot of a section may get its former source back. An editor moves no data. */
+    boolean canExchange(ObjectKey section, SettingChange change) {
+        String old = sourceOf(change.name(), change.before()).orElseThrow();
+        String next = sourceOf(change.name(), change.after()).orElseThrow();
+        if (volumes.dispensable().contains(next)) {
+            return true;
+        }
+        String risk =
                 "%s of %s is on %s now, and %s lacks what was written since"
-                        .formatted(slot, key, next, old),
-                old.startsWith("/")
-                        ? attach + " attaches it all the same"
-                        : "'%s %d %s %s' moves the data back"
-                                .formatted(moveCommand(), guest.id(), slot, Disk.storageOf(old)));
+                        .formatted(change.name(), section, next, old);
+        if (volumes.isByHand()) {
+            findings.add(risk);
+        } else {
+            obstacles.add(
+                    new RefusedException(risk, "set it back by hand if that does not matter"));
+        }
+        return volumes.isByHand();
     }
 
     private boolean canLeave(String slot, Optional<String> source) {
@@ -180,8 +200,7 @@ final class GuestDisks {
                     new RefusedException(
                             "%s of %s has another volume of the name %s now"
                                     .formatted(slot, key, source.orElseThrow()),
-                            "'%s set %d --delete %s' detaches it"
-                                    .formatted(command(), guest.id(), slot)));
+                            "detach it in Proxmox if that one is meant"));
             return false;
         }
         Optional<GuestPath> former = source.map(volumes.formerGuests()::get);
@@ -191,12 +210,7 @@ final class GuestDisks {
                                 new RefusedException(
                                         "%s of %s seems to have come from guest %d"
                                                 .formatted(slot, key, other.id()),
-                                        "'%s %d %s --target-vmid %d' gives it back"
-                                                .formatted(
-                                                        moveCommand(),
-                                                        guest.id(),
-                                                        slot,
-                                                        other.id()))));
+                                        "reassign it to that guest in Proxmox")));
         return former.isEmpty();
     }
 
@@ -211,10 +225,16 @@ final class GuestDisks {
             obstacle = ofUnlisted(disk);
         }
         obstacle.ifPresent(obstacles::add);
-        if (obstacle.isEmpty() && !present.names(disk)) {
+        if (obstacle.isEmpty() && !present.names(disk) && !isReplacedByDispensable(disk)) {
             notes.add("%s: check that %s still exists".formatted(key, volume));
         }
         return obstacle.isEmpty();
+    }
+
+    private boolean isReplacedByDispensable(Disk disk) {
+        return sourceOf(disk.setting(), after.get(disk.setting()))
+                .filter(volumes.dispensable()::contains)
+                .isPresent();
     }
 
     /** Why a volume may not have the data that the guest left on it. */
@@ -225,11 +245,14 @@ final class GuestDisks {
                     disk,
                     "was moved to %s later, and lacks what was written since"
                             .formatted(volumes.copies().get(volume)),
-                    attachByHand(disk));
+                    "attach it in Proxmox if that does not matter");
         }
         boolean isListedAgain = !wasKept && volumes.mayHaveFreed() && present.names(disk);
         return isListedAgain || volumes.createdLater().contains(volume)
-                ? obstacle(disk, "may be another volume of that name now", attachByHand(disk))
+                ? obstacle(
+                        disk,
+                        "may be another volume of that name now",
+                        "attach it in Proxmox if it is the same")
                 : Optional.empty();
     }
 
@@ -238,15 +261,20 @@ final class GuestDisks {
         Optional<GuestPath> holder = volumes.holderOf(disk);
         if (holder.isPresent()) {
             return obstacle(
-                    disk, "belongs to guest %d now".formatted(holder.get().id()), takeBack());
+                    disk,
+                    "belongs to guest %d now".formatted(holder.get().id()),
+                    "detach it there first");
         } else if (volumes.isMissing().test(disk.volume())) {
-            return obstacle(disk, "is not on its storage", takeBack() + ", or else a backup");
+            return obstacle(
+                    disk,
+                    "is not on its storage",
+                    "reassign it from the guest that has its data, or restore a backup");
         } else if (volumes.mayHaveFreed() && !volumes.canAskStorages()) {
             return obstacle(
                     disk,
                     "may have been destroyed or given to another guest",
-                    "if '%s' lists it, %s"
-                            .formatted("pvesm list " + disk.storage(), attachByHand(disk)));
+                    "if 'pvesm list %s' on %s has it, attach it in Proxmox"
+                            .formatted(disk.storage(), guest.node()));
         }
         return Optional.empty();
     }
@@ -259,24 +287,6 @@ final class GuestDisks {
                         remedy));
     }
 
-    private String attachByHand(Disk disk) {
-        return "'%s set %d --%s %s' adds it"
-                .formatted(command(), guest.id(), disk.setting(), disk.volume());
-    }
-
-    private String takeBack() {
-        return "'%s GUEST DISK --target-vmid %d' brings it from another guest"
-                .formatted(moveCommand(), guest.id());
-    }
-
-    private String command() {
-        return guest.type().command();
-    }
-
-    private String moveCommand() {
-        return guest.type() == GuestType.QEMU ? "qm disk move" : "pct move-volume";
-    }
-
     /** Names each volume once: an attached one is not unused, and a detached one becomes so. */
     GuestSettings withUnused(GuestSettings planned) throws ConflictException {
         requireAttachedOnce(planned);
@@ -287,15 +297,24 @@ final class GuestDisks {
             }
         }
         for (Disk disk : Disk.in(present.all())) {
+            boolean isDispensable =
+                    !before.names(disk) && volumes.dispensable().contains(disk.volume());
             boolean isBorrowed =
                     !before.names(disk) && volumes.otherGuests().containsKey(disk.volume());
-            if (!result.names(disk) && !isBorrowed) {
+            if (isDispensable && !disk.isAttached()) {
+                result = result.with(disk.setting(), Optional.empty());
+            } else if (!result.names(disk) && !isBorrowed && !isDispensable) {
                 result = result.withUnused(disk, before);
             } else if (!disk.isAttached() && isNewUnused(disk)) {
                 notes.add(
-                        "%s: %s stays unused; '%s set %d --delete %s' destroys it"
+                        "%s: %s stays unused; '%s set %d --delete %s' on %s destroys it"
                                 .formatted(
-                                        key, disk.volume(), command(), guest.id(), disk.setting()));
+                                        key,
+                                        disk.volume(),
+                                        guest.type().command(),
+                                        guest.id(),
+                                        disk.setting(),
+                                        guest.node()));
             }
         }
         for (Disk disk : Disk.in(before.all())) {
@@ -315,7 +334,7 @@ final class GuestDisks {
     private void noteSwap(GuestSettings planned) {
         List<String> detached = attachedOnlyIn(present, planned);
         List<String> attached = attachedOnlyIn(planned, present);
-        if (!detached.isEmpty() && !attached.isEmpty()) {
+        if (!volumes.dispensable().containsAll(detached) && !attached.isEmpty()) {
             notes.add(
                     "%s: %s takes the place of %s, and lacks what was written there"
                             .formatted(
@@ -332,6 +351,7 @@ final class GuestDisks {
 
     private boolean isNewUnused(Disk disk) {
         return !before.names(disk)
+                && !volumes.createdLater().contains(disk.volume())
                 && after.find(disk.volume()).filter(then -> !then.isAttached()).isPresent();
     }
 

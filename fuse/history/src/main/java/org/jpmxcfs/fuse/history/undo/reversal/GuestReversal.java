@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.history.undo.reversal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
@@ -32,6 +31,7 @@ public final class GuestReversal {
     private final VolumeFacts volumes;
     private final boolean isUndo;
     private final List<String> notes = new ArrayList<>();
+    private final List<String> findings = new ArrayList<>();
 
     private GuestReversal(Versions file, VolumeFacts volumes, boolean isUndo) {
         this.guest = GuestPath.parse(file.path());
@@ -52,13 +52,11 @@ public final class GuestReversal {
 
     /**
      * The present configuration with the settings of the version {@code before}. A disk that cannot
-     * go back stays as it is, with a note.
-     *
-     * @param isMissing whether the storage is known to lack a volume
+     * go back stays as it is, with a note and a finding.
      */
-    public static Reversal restored(Versions file, Predicate<String> isMissing)
+    public static Reversal restored(Versions file, VolumeFacts volumes)
             throws ConflictException, RefusedException {
-        return new GuestReversal(file, VolumeFacts.of(isMissing), false).reversal(file);
+        return new GuestReversal(file, volumes, false).reversal(file);
     }
 
     /** Whether a setting of a change is set back, and keeps its value only until a restart. */
@@ -81,7 +79,7 @@ public final class GuestReversal {
 
     private Reversal reversal(Versions file) throws ConflictException, RefusedException {
         Optional<byte[]> content = content(file).map(result -> withOwnIdentity(result, file));
-        return new Reversal(content, List.copyOf(notes));
+        return new Reversal(content, List.copyOf(notes), List.copyOf(findings));
     }
 
     /** The present identity stays. The earlier one returns if the guest has lost it. */
@@ -220,8 +218,8 @@ public final class GuestReversal {
         if (isTemplate(after) && !isTemplate(before)) {
             throw new RefusedException(
                     key + " has become a template, and its disks with it",
-                    "'%s clone %d NEWID --full' makes a guest of it"
-                            .formatted(guest.type().command(), guest.id()));
+                    "'%s clone %d NEWID --full' on %s makes a guest of it"
+                            .formatted(guest.type().command(), guest.id(), guest.node()));
         }
         GuestDisks disks = new GuestDisks(guest, before, after, present, volumes);
         GuestSettings result = new GuestSettings(key, present.file().spelledLike(before.file()));
@@ -235,18 +233,19 @@ public final class GuestReversal {
             }
         }
         result = withBootableDevices(before, after, present, disks.withUnused(result));
-        notes.addAll(disks.notes());
-        for (RefusedException obstacle : disks.obstacles()) {
-            report(obstacle);
-        }
         ObjectFile file = result.file();
         for (ObjectChange change : before.file().changesTo(after.file())) {
             if (change.key().isSnapshot()) {
-                file = revertedSnapshot(change, before, after, file);
+                file = revertedSnapshot(change, before, after, file, disks);
             } else if (change.key().isUnknownSection()) {
                 notes.add(
                         change.key() + " stays as it is: this unknown section may record a state");
             }
+        }
+        notes.addAll(disks.notes());
+        findings.addAll(disks.findings());
+        for (RefusedException obstacle : disks.obstacles()) {
+            report(obstacle);
         }
         return file;
     }
@@ -257,6 +256,7 @@ public final class GuestReversal {
             throw obstacle;
         }
         notes.add(obstacle.getMessage());
+        findings.add(obstacle.getMessage());
     }
 
     private static boolean isTemplate(GuestSettings settings) {
@@ -316,8 +316,12 @@ public final class GuestReversal {
     }
 
     private ObjectFile revertedSnapshot(
-            ObjectChange change, GuestSettings before, GuestSettings after, ObjectFile present)
-            throws ConflictException, RefusedException {
+            ObjectChange change,
+            GuestSettings before,
+            GuestSettings after,
+            ObjectFile present,
+            GuestDisks disks)
+            throws ConflictException {
         String name = change.key().section().substring(ObjectKey.SNAPSHOT.length());
         Optional<ConfigObject> now = present.find(change.key());
         if (change.effect() == ObjectChange.Effect.REMOVED) {
@@ -325,20 +329,16 @@ public final class GuestReversal {
                     "%s: the snapshot %s does not come back; its data are gone"
                             .formatted(key, name));
         } else if (change.effect() == ObjectChange.Effect.ADDED && now.isPresent()) {
-            notes.add(
-                    "%s: the snapshot %s stays; '%s delsnapshot %d %2$s' removes it"
-                            .formatted(key, name, guest.type().command(), guest.id()));
+            notes.add("%s: the snapshot %s stays".formatted(key, name));
         } else if (now.isPresent() && change.setting("snaptime").isEmpty()) {
             // The same snapshot was edited. With another time it is another one of that name.
             List<SettingChange> edits = new ArrayList<>();
             for (SettingChange setting : change.settings()) {
-                if (GuestDisks.isExchange(setting)) {
-                    report(
-                            new RefusedException(
-                                    "%s of %s is on another volume now"
-                                            .formatted(setting.name(), change.key()),
-                                    "edit the file by hand if the old one has its data"));
-                } else if (!GuestSettings.isState(setting.name())) {
+                boolean goesBack =
+                        GuestDisks.isExchange(setting)
+                                ? disks.canExchange(change.key(), setting)
+                                : !GuestSettings.isState(setting.name());
+                if (goesBack) {
                     edits.add(setting);
                 }
             }

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
@@ -161,12 +162,54 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
         return Stream.concat(Disk.in(all()).stream(), Disk.in(active()).stream());
     }
 
-    Optional<Disk> find(String volume) {
+    public Optional<Disk> find(String volume) {
         return disks().filter(disk -> disk.volume().equals(volume)).findFirst();
     }
 
-    boolean names(Disk wanted) {
+    public boolean names(Disk wanted) {
         return find(wanted.volume()).isPresent();
+    }
+
+    /** The volumes of the active disks and of the cloud-init drive. */
+    public Stream<String> volumes() {
+        return active().entrySet().stream()
+                .flatMap(
+                        it ->
+                                Disk.of(it.getKey(), Optional.of(it.getValue()))
+                                        .map(Disk::volume)
+                                        .or(() -> Disk.cloudInit(it.getKey(), it.getValue()))
+                                        .stream());
+    }
+
+    /** The storages of all volumes, also those of CDs and snapshots. */
+    public Set<String> storages() {
+        return GuestDefinition.of(file.content().orElseThrow()).storages();
+    }
+
+    public boolean isInSnapshot(String volume) {
+        return file.objects().values().stream()
+                .filter(section -> section.key().isSnapshot())
+                .flatMap(snapshot -> Disk.in(snapshot.settings()).stream())
+                .anyMatch(disk -> disk.volume().equals(volume));
+    }
+
+    public Optional<String> lock() {
+        return active(LOCK);
+    }
+
+    /** The former source of each that has taken its slot in a later version, in any section. */
+    public Map<String, String> exchangesTo(GuestSettings later) {
+        Map<String, String> exchanges = new LinkedHashMap<>();
+        Stream.concat(
+                        changesTo(later).stream(),
+                        file.changesTo(later.file).stream().flatMap(it -> it.settings().stream()))
+                .filter(GuestDisks::isExchange)
+                .forEach(
+                        it ->
+                                exchanges.putIfAbsent(
+                                        GuestDisks.sourceOf(it.name(), it.after()).orElseThrow(),
+                                        GuestDisks.sourceOf(it.name(), it.before()).orElseThrow()));
+        return exchanges;
     }
 
     /** With a volume as unused: in the place that it has in another version, if that is free. */

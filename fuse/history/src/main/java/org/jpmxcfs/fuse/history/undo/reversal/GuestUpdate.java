@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.undo.reversal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Disk;
@@ -11,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
+import org.jpmxcfs.fuse.proxmox.StorageTypes;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.GuestValues;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -38,6 +40,7 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
     /** Whether the API has something to do. A damaged file is beyond what it can do. */
     boolean needsApi() {
         return !requests().isEmpty()
+                && !exchangesDisk()
                 && present.file().otherLines().equals(wanted.file().otherLines());
     }
 
@@ -119,6 +122,34 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
                 .filter(disk -> disk.isAttached() && present.active(disk.setting()).isEmpty())
                 .anyMatch(
                         disk -> active.stream().anyMatch(it -> it.volume().equals(disk.volume())));
+    }
+
+    /**
+     * Whether a disk gets another source, which reverses an edit of the file. The API would unplug
+     * the disk, and list a volume that does not exist as unused.
+     */
+    public boolean exchangesDisk() {
+        return changes().stream()
+                .filter(change -> !change.after().equals(present.active(change.name())))
+                .filter(
+                        change ->
+                                !Disk.isUnused(change.name())
+                                        || Disk.of(change.name(), change.before())
+                                                .filter(wanted::names)
+                                                .isEmpty())
+                .anyMatch(GuestDisks::isExchange);
+    }
+
+    /** A storage that the guest starts to use may be one that the same plan brings back. */
+    @Override
+    public Set<String> prerequisites() {
+        return gainedStorages().findAny().isEmpty() ? Set.of() : Set.of(StorageTypes.PATH);
+    }
+
+    /** The storages that only the wanted settings use. */
+    public Stream<String> gainedStorages() {
+        Set<String> used = present.storages();
+        return wanted.storages().stream().filter(id -> !used.contains(id)).sorted();
     }
 
     /**

@@ -15,26 +15,39 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * @param canAskStorages whether {@code isMissing} has a source
  * @param mayHaveFreed whether the change may have freed or renamed the volumes that it dropped, as
  *     Proxmox does and an editor does not
+ * @param isByHand whether it is known to have only edited the file
  * @param hasReplacedData whether the change is a rollback, or the restoration of a backup
  * @param createdLater volumes that later changes created; Proxmox reuses the names of freed ones
  * @param copies the volumes to which later changes moved the data of others, by those others
  * @param otherGuests another guest that has a volume now, by volume
  * @param formerGuests the guest from which the change seems to have taken a volume, by volume
+ * @param dispensable sources that took the slots of others, and have no data of their own
  */
 public record VolumeFacts(
         Predicate<String> isMissing,
         boolean canAskStorages,
         boolean mayHaveFreed,
+        boolean isByHand,
         boolean hasReplacedData,
         Set<String> createdLater,
         Map<String, String> copies,
         Map<String, GuestPath> otherGuests,
-        Map<String, GuestPath> formerGuests) {
+        Map<String, GuestPath> formerGuests,
+        Set<String> dispensable) {
 
     /** Only what the storages say. */
-    public static VolumeFacts of(Predicate<String> isMissing) {
+    public static VolumeFacts of(Predicate<String> isMissing, Set<String> dispensable) {
         return new VolumeFacts(
-                isMissing, true, false, false, Set.of(), Map.of(), Map.of(), Map.of());
+                isMissing,
+                true,
+                false,
+                false,
+                false,
+                Set.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                dispensable);
     }
 
     /** Another guest that has the volume of a disk which is not meant to be shared. */

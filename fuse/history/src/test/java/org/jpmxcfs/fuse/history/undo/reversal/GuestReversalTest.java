@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class GuestReversalTest {
     private static final String VOLUME = "nas:vm-103-disk-";
-    private static final Predicate<String> IS_MISSING = (VOLUME + "X")::equals;
+    private static final VolumeFacts FACTS = VolumeFacts.of((VOLUME + "X")::equals, Set.of());
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(
@@ -122,22 +122,23 @@ class GuestReversalTest {
             delimiter = ';',
             quoteCharacter = '"',
             value = {
-                "a move; scsi0: $A|; scsi0: $B|unused0: $A|; 'qm disk move 103 scsi0 nas'",
-                "one that deleted its source; scsi0: $X|; scsi0: $B|; 'qm disk move 103 scsi0 nas'",
-                "one that was pending; scsi0: $A||[PENDING]|scsi0: $B|; scsi0: $B|unused0: $A|; 'qm disk move",
-                "an EFI disk; efidisk0: $A|; efidisk0: $B|unused0: $A|; 'qm disk move 103 efidisk0 nas'",
+                "a move; scsi0: $A|; scsi0: $B|unused0: $A|; $A lacks what was written",
+                "one that deleted its source; scsi0: $X|; scsi0: $B|; $X lacks what was written",
+                "one that was pending; scsi0: $A||[PENDING]|scsi0: $B|; scsi0: $B|unused0: $A|; $A lacks",
+                "an EFI disk; efidisk0: $A|; efidisk0: $B|unused0: $A|; $A lacks what was written",
                 "a passed-through disk; scsi0: /dev/sdb|; scsi0: $B|; /dev/sdb lacks what was written since",
                 "a bind mount; mp0: /a,mp=/x|; mp0: /b,mp=/x|; /a lacks what was written since",
                 "a missing volume; cores: 1|scsi0: $X|; cores: 2|; $X is not on its storage",
-                "a missing unused one; cores: 1|unused3: $X|; cores: 2|; --target-vmid 103",
-                "the disk of a snapshot; cores: 1||[s]|scsi0: $A|; cores: 2||[s]|scsi0: $B|; on another volume",
+                "a missing unused one; cores: 1|unused3: $X|; cores: 2|; $X is not on its storage",
+                "the disk of a snapshot; cores: 1||[s]|scsi0: $A|; cores: 2||[s]|scsi0: $B|; snapshot s is on $B now",
+                "the memory of a snapshot; cores: 1||[s]|vmstate: $A|; cores: 2||[s]|vmstate: $B|; $A lacks",
             })
     void shouldRefuseToMisplaceDataAndLeaveThemInARestoration(
             String what, String before, String after, String reason) throws Exception {
         String message =
                 assertThrows(RefusedException.class, () -> reversed(before, after, after))
                         .getMessage();
-        Reversal restored = GuestReversal.restored(versions(before, after, after), IS_MISSING);
+        Reversal restored = GuestReversal.restored(versions(before, after, after), FACTS);
 
         assertTrue(message.contains(withVolumes(reason)), message);
         assertEquals(disks(withVolumes(after)), disks(ShortForm.of(restored.content())), what);
@@ -152,7 +153,7 @@ class GuestReversalTest {
         String present = "cores: 1|mp0: $A|";
         Versions file = versions("cores: 1||[PENDING]|mp0: nas:8|", present, present);
 
-        Reversal restored = GuestReversal.restored(file, IS_MISSING);
+        Reversal restored = GuestReversal.restored(file, FACTS);
 
         assertEquals(withVolumes(present), ShortForm.of(restored.content()));
     }
@@ -215,7 +216,7 @@ class GuestReversalTest {
 
     private static Reversal reversed(String before, String after, String present)
             throws ConflictException, RefusedException {
-        return GuestReversal.of(versions(before, after, present), VolumeFacts.of(IS_MISSING));
+        return GuestReversal.of(versions(before, after, present), FACTS);
     }
 
     private static Versions versions(String before, String after, String present) {
