@@ -26,4 +26,9 @@ public class RefusedException extends UserException {
     public String remedy() {
         return remedy;
     }
+
+    /** The same remedy for another reason. */
+    public RefusedException withReason(String other) {
+        return new RefusedException(other, remedy);
+    }
 }

@@ -23,7 +23,6 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
-import org.jpmxcfs.fuse.history.undo.DependentChangesException;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -155,7 +154,7 @@ public final class UndoCommand extends PrintingCommand {
                                                 options,
                                                 choice(history, change, treePath.name())));
                             });
-        } catch (DependentChangesException refused) {
+        } catch (RefusedException refused) {
             plan = Optional.of(dialogue.offer(refused, yes.willAsk()));
         }
         if (plan.isPresent()) {

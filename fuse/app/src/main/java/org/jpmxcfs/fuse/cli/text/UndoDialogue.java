@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cli.text;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.history.undo.DependentChangesException;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
@@ -9,6 +10,7 @@ import org.jpmxcfs.fuse.history.undo.UndoReport;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 
 /**
@@ -33,6 +35,7 @@ public record UndoDialogue(
         }
         new PlanOutput(people).preview(report.items(), report.notes(), report.findings());
         report.skipped().forEach(one -> people.println(heading(one) + ", stays: " + one.reason()));
+        printCommands(people, report.commands());
         people.flush();
         if (plan.isEmpty()) {
             report = plan.carryOut(report, Processes.self(), UndoPlan.numberedBy(node));
@@ -60,14 +63,30 @@ public record UndoDialogue(
     /**
      * Returns the plan with the dependent changes if a person will confirm it; otherwise refuses.
      */
-    public UndoPlan offer(DependentChangesException refused, boolean willAsk)
-            throws DependentChangesException {
-        if (refused.cascade().isEmpty() || !willAsk || isDry || isJson) {
+    public UndoPlan offer(RefusedException refused, boolean willAsk) throws RefusedException {
+        if (isJson) {
+            out.println(StatusJson.tree(UndoReport.of(refused)));
+        }
+        if (!(refused instanceof DependentChangesException dependent)
+                || dependent.cascade().isEmpty()
+                || !willAsk
+                || isDry
+                || isJson) {
             throw refused;
         }
         out.println("Note: " + refused.reason());
         out.println("These changes can be undone together:");
-        return refused.cascade().get();
+        return dependent.cascade().get();
+    }
+
+    /** All commands for a guest are for one node, so only their order on that node matters. */
+    private static void printCommands(PrintWriter people, List<UndoReport.Command> commands) {
+        for (String node : commands.stream().map(UndoReport.Command::node).distinct().toList()) {
+            people.println("To take back what stays, run on " + node + ":");
+            commands.stream()
+                    .filter(it -> it.node().equals(node))
+                    .forEach(it -> people.println("  " + it.command()));
+        }
     }
 
     private static void requireWhole(UndoReport report) throws UserException {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
@@ -44,9 +45,16 @@ final class ChangeUndo {
             NameIndex names,
             StateFiles states,
             RestorationTarget target,
-            UndoOptions options) {
+            UndoOptions options,
+            Optional<ChangeFilter> selection) {
         Context with(UndoOptions other) {
-            return new Context(view, past, versions, names, states, target, other);
+            return new Context(view, past, versions, names, states, target, other, selection);
+        }
+
+        /** The same for the undo of all changes that a filter selects. */
+        Context selecting(ChangeFilter filter) {
+            return new Context(
+                    view, past, versions, names, states, target, options, Optional.of(filter));
         }
 
         /** Prepares for the undo of some changes. */
@@ -153,7 +161,7 @@ final class ChangeUndo {
     Draft applyTo(Draft before, Set<Long> takenBack, Set<Long> removedWhole) throws IOException {
         for (Entry entry : entries) {
             if (entry.is(Treatment.REFUSED)) {
-                throw entry.verdict.refusal();
+                check(entry, before);
             }
         }
         Draft draft = new Draft(before);
@@ -175,6 +183,11 @@ final class ChangeUndo {
             throw new RefusedException(String.join("; ", notes), "");
         }
         return draft;
+    }
+
+    private void check(Entry entry, Draft draft) throws IOException {
+        new GuestAdvice(context, change.head(), draft, entry.object, entry.verdict)
+                .check(entry.event);
     }
 
     /** Whether the change counts as undone, although a guest keeps its value until a restart. */
@@ -251,7 +264,7 @@ final class ChangeUndo {
         if (left.isPresent()
                 && entries.stream()
                         .allMatch(it -> it.is(Treatment.LEFT) || it.object.file().isDirectory())) {
-            throw left.get().verdict.refusal();
+            check(left.get(), draft);
         }
         // Beside files, a directory is a side effect that others may use by now.
         boolean isOfDirectories = change.files().stream().allMatch(ChangedFile::isDirectory);

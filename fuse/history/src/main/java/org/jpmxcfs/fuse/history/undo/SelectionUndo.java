@@ -195,7 +195,7 @@ final class SelectionUndo {
                 }
                 draft = next;
             } catch (RefusedException refused) {
-                skipped.add(new UndoPlan.Skipped(change.head(), refused.getMessage()));
+                skipped.add(new UndoPlan.Skipped(change.head(), refused));
                 guests.stream()
                         .filter(guest -> isRemovedWith(change, guest))
                         .forEach(guest -> stayingGuests.putIfAbsent(guest, refused.getMessage()));

@@ -193,9 +193,8 @@ final class SingleUndo {
     }
 
     private RefusedException refusal(String company, RefusedException refused) {
-        return new RefusedException(
+        return refused.withReason(
                 "change %s cannot be undone%s: %s"
-                        .formatted(change.head().label(), company, refused.reason()),
-                refused.remedy());
+                        .formatted(change.head().label(), company, refused.reason()));
     }
 }

@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
@@ -38,7 +39,11 @@ public record UndoPlan(
         boolean isPartial) {
 
     /** A change that stays, with the reason and the remedy. */
-    public record Skipped(ChangeHead change, String reason) {}
+    public record Skipped(ChangeHead change, RefusedException refusal) {
+        public String reason() {
+            return refusal.getMessage();
+        }
+    }
 
     /** A plan that writes gets a further note if the installed Proxmox is newer than we know. */
     public UndoPlan {

@@ -45,7 +45,8 @@ public final class UndoPlanner {
                         new NameIndex(view),
                         StateFiles.in(past),
                         target,
-                        options);
+                        options,
+                        Optional.empty());
     }
 
     /**
@@ -92,7 +93,7 @@ public final class UndoPlanner {
 
     /** Plans to undo all selected changes, newest first, and lists those that cannot be undone. */
     public UndoPlan ofAll(ChangeFilter filter) throws IOException {
-        return new SelectionUndo(context, filter).plan();
+        return new SelectionUndo(context.selecting(filter), filter).plan();
     }
 
     private Change find(long number) throws IOException {

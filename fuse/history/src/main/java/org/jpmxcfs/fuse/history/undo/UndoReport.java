@@ -2,11 +2,13 @@ package org.jpmxcfs.fuse.history.undo;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.RefusedException;
 
 /**
  * What an undo would do and what it has done, for people and programs. It shows no secret.
@@ -16,6 +18,7 @@ import org.jpmxcfs.log.model.Names;
  * @param written the paths that were changed and read back
  * @param remarks sentences about the result, such as that a change is pending
  * @param trouble why it has stopped; null if it has not
+ * @param commands take back what the undo refuses to, if they are run in this order
  */
 public record UndoReport(
         List<Listed> changes,
@@ -27,7 +30,11 @@ public record UndoReport(
         boolean done,
         List<String> written,
         List<String> remarks,
-        String trouble) {
+        String trouble,
+        List<Command> commands) {
+
+    /** A command line of Proxmox, for a root shell on a node. */
+    public record Command(String node, String command) {}
 
     /**
      * A change of the history.
@@ -60,7 +67,25 @@ public record UndoReport(
                 false,
                 List.of(),
                 List.of(),
-                null);
+                null,
+                AdvisedException.commandsOf(
+                        plan.skipped().stream().map(UndoPlan.Skipped::refusal)));
+    }
+
+    /** The report of an undo that has no plan. */
+    public static UndoReport of(RefusedException refusal) {
+        return new UndoReport(
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                "",
+                false,
+                List.of(),
+                List.of(),
+                refusal.getMessage(),
+                AdvisedException.commandsOf(Stream.of(refusal)));
     }
 
     /** This preview with the result. */
@@ -75,6 +100,7 @@ public record UndoReport(
                 failure.isEmpty(),
                 carriedOut.stream().map(action -> Names.toText(action.path())).toList(),
                 said,
-                failure.orElse(null));
+                failure.orElse(null),
+                commands);
     }
 }

@@ -17,8 +17,9 @@ import org.jpmxcfs.log.model.TreePaths;
 /**
  * For each kind of event: whether an undo reverses it, or why not and what to run instead.
  *
- * <p>It looks at the event alone. What it lets pass is merged with the present files by {@code
- * undo.reversal}, which may still refuse. A test compares {@code docs/reference/undo.md} with it.
+ * <p>It looks at the event alone; {@link GuestAdvice} adds the commands that depend on the present
+ * state. What it lets pass is merged with the present files by {@code undo.reversal}, which may
+ * still refuse. A test compares {@code docs/reference/undo.md} with it.
  *
  * @param object the one that the events happened to
  * @param isNamed whether the user has named its file, and so takes the risk
@@ -27,6 +28,9 @@ import org.jpmxcfs.log.model.TreePaths;
 record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
         implements Event.Visitor<Verdict> {
     static final String OTHER_MEMBERS = "it changed the members of the cluster";
+
+    /** Marks a command for a guest; {@link GuestAdvice} replaces it by the guest's present node. */
+    static final String ON_NODE = "on its node";
 
     // --- any object ------------------------------------------------------------------------------
 
@@ -95,15 +99,14 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
     @Override
     public Verdict migrated(Event.Migrated event) {
         return Verdict.refused(
-                "%s was migrated to %s, and may run there".formatted(object.key(), event.to()),
-                command("migrate", event.from()) + " moves it back");
+                "%s was migrated to %s, and may run there".formatted(object.key(), event.to()), "");
     }
 
     @Override
     public Verdict snapshotTaken(Event.SnapshotTaken event) {
         return Verdict.refused(
                 "the snapshot %s of %s has data on a storage".formatted(event.name(), object.key()),
-                command("delsnapshot", event.name()) + " removes it");
+                "");
     }
 
     @Override
@@ -192,8 +195,7 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
         return Verdict.refused(
                 "%s was moved to %s, which has its newest data"
                         .formatted(name(from), event.to().volume()),
-                moveCommand(object.key(), from.setting() + " " + from.storage())
-                        + " moves it back");
+                "");
     }
 
     @Override
@@ -202,25 +204,15 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
         return Verdict.refused(
                 "%s got the volume %s, which may have newer data"
                         .formatted(name(from), event.to().volume()),
-                "%s moves the data back, and %s attaches the old volume"
-                        .formatted(
-                                moveCommand(object.key(), from.setting() + " " + from.storage()),
-                                command("set", "--" + from.setting() + " " + from.volume())));
+                "");
     }
 
     @Override
     public Verdict diskReassigned(Event.DiskReassigned event) {
-        String options =
-                "%s --target-vmid %s --target-%s %s"
-                        .formatted(
-                                event.to().setting(),
-                                event.source().name(),
-                                event.target().kind() == ObjectKind.VM ? "disk" : "volume",
-                                event.from().setting());
         return Verdict.refused(
                 "%s of %s was given to %s, and renamed"
                         .formatted(event.from().setting(), event.source(), event.target()),
-                moveCommand(event.target(), options) + " gives it back");
+                "");
     }
 
     @Override
@@ -348,18 +340,10 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
         return disk.setting() + " of " + object.key();
     }
 
+    /** Such as {@code 'qm unlock 103' on its node}. */
     private String command(String verb, String arguments) {
-        return command(object.key(), verb, arguments);
-    }
-
-    private static String moveCommand(ObjectKey guest, String arguments) {
-        return command(
-                guest, guest.kind() == ObjectKind.VM ? "disk move" : "move-volume", arguments);
-    }
-
-    /** Such as {@code 'qm migrate 103 pve1'}, with the quotes. */
-    private static String command(ObjectKey guest, String verb, String arguments) {
+        ObjectKey guest = object.key();
         String tool = guest.kind() == ObjectKind.VM ? "qm" : "pct";
-        return "'" + String.join(" ", tool, verb, guest.name(), arguments).strip() + "'";
+        return "'" + String.join(" ", tool, verb, guest.name(), arguments).strip() + "' " + ON_NODE;
     }
 }

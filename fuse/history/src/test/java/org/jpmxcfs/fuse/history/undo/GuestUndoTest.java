@@ -51,7 +51,7 @@ class GuestUndoTest {
         bench.undo(bad);
 
         assertEquals("cores: 4\nmemory: 4096\n" + snapshot, bench.text(ON_A));
-        assertContains("'qm delsnapshot 103 s1' removes it", bench.refusal(taken));
+        assertContains("'qm delsnapshot 103 s1' on a removes it", bench.refusal(taken));
     }
 
     @Test
@@ -60,7 +60,7 @@ class GuestUndoTest {
         long bad = bench.save(ON_A, "cores: 9\n");
         long migration = migrate();
 
-        assertContains("'qm migrate 103 a' moves it back", bench.refusal(migration));
+        assertContains("'qm migrate 103 a --online' on b moves it back", bench.refusal(migration));
         bench.undo(bad);
         assertEquals(Map.of(ON_B, "cores: 2\n"), bench.tree());
         for (String path : List.of("", ON_A, ON_B, "nodes/a", "nodes/b")) {

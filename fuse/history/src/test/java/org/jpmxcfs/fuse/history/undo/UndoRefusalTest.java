@@ -47,7 +47,7 @@ class UndoRefusalTest {
         long moved =
                 task("qmmove 103", "scsi0: fast:103/vm-103-disk-0.raw\nunused0: " + DISK + "\n");
 
-        assertContains("'qm disk move 103 scsi0 nas' moves it back", bench.refusal(moved));
+        assertContains("'qm disk move 103 scsi0 nas' on a moves it back", bench.refusal(moved));
     }
 
     @Test

@@ -34,8 +34,8 @@ public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
         if (lock.isPresent()) {
             throw new RefusedException(
                     "%s is locked (%s)".formatted(ObjectFile.keyOf(guest), lock.get()),
-                    "wait for its task to end; after a failed task, run '%s unlock %d'"
-                            .formatted(guest.type().command(), guest.id()));
+                    "wait for its task to end; after a failed task, run '%s unlock %d' on %s"
+                            .formatted(guest.type().command(), guest.id(), guest.node()));
         }
     }
 
@@ -53,7 +53,8 @@ public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
         } else if (isRunning.get()) {
             throw new RefusedException(
                     ObjectFile.keyOf(guest) + " is running",
-                    "stop it with '%s shutdown %d'".formatted(guest.type().command(), guest.id()));
+                    "stop it with '%s shutdown %d' on %s"
+                            .formatted(guest.type().command(), guest.id(), guest.node()));
         }
     }
 }

@@ -1,0 +1,50 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.log.util.RefusedException;
+
+/** A refused undo, with the commands of Proxmox that take the change back instead. */
+final class AdvisedException extends RefusedException {
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * Commands for one node.
+     *
+     * @param effect such as "moves it back"
+     * @param migrates whether the guest leaves that node
+     */
+    record Advice(List<UndoReport.Command> commands, String effect, boolean migrates) {
+        String text() {
+            String line =
+                    commands.stream()
+                            .map(UndoReport.Command::command)
+                            .collect(Collectors.joining(" && "));
+            return "'%s' on %s %s".formatted(line, commands.get(0).node(), effect);
+        }
+    }
+
+    private final transient Advice advice;
+
+    AdvisedException(String reason, Advice advice) {
+        super(reason, advice.text());
+        this.advice = advice;
+    }
+
+    /** Each advice once. Migrations come last, since all commands are for the present nodes. */
+    static List<UndoReport.Command> commandsOf(Stream<RefusedException> refusals) {
+        return refusals.filter(AdvisedException.class::isInstance)
+                .map(refusal -> ((AdvisedException) refusal).advice)
+                .distinct()
+                .sorted(Comparator.comparing(Advice::migrates))
+                .flatMap(it -> it.commands.stream())
+                .toList();
+    }
+
+    @Override
+    public RefusedException withReason(String other) {
+        return new AdvisedException(other, advice);
+    }
+}

@@ -1,0 +1,414 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.AdvisedException.Advice;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.PropertyString;
+import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.fuse.proxmox.StorageTypes;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.materializer.views.GuestType;
+
+/**
+ * Adds Proxmox's command for the way back to an event that the {@link UndoTable} refuses.
+ *
+ * <p>Ids and the names of snapshots and volumes are reused. So a command is built from the present
+ * tree, and only for what has existed without interruption since the change.
+ */
+final class GuestAdvice {
+    /** A guest of the change, as it is now. */
+    private record Guest(GuestLife life, ChangedFile changed, GuestSettings settings) {
+        GuestPath path() {
+            return life.path();
+        }
+
+        boolean isVm() {
+            return path().type() == GuestType.QEMU;
+        }
+
+        Optional<ChangedFile> own(ChangedFile file) {
+            return Optional.of(file).filter(it -> it.isOfGuest() && it.isOf(life));
+        }
+
+        /** The verb may be several words; each argument is one. */
+        UndoReport.Command command(String verb, List<String> arguments) {
+            return new UndoReport.Command(
+                    path().node(),
+                    "%s %s %d".formatted(path().type().command(), verb, path().id())
+                            + arguments.stream()
+                                    .map(word -> " " + quoted(word))
+                                    .collect(Collectors.joining()));
+        }
+
+        private static String quoted(String word) {
+            return word.matches("[\\w@+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        }
+    }
+
+    private final ChangeUndo.Context context;
+    private final ChangeHead head;
+    private final Draft draft;
+    private final ChangedObject object;
+    private final Verdict verdict;
+
+    GuestAdvice(
+            ChangeUndo.Context context,
+            ChangeHead head,
+            Draft draft,
+            ChangedObject object,
+            Verdict verdict) {
+        this.context = context;
+        this.head = head;
+        this.draft = draft;
+        this.object = object;
+        this.verdict = verdict;
+    }
+
+    /** Throws the refusal of an event, unless the present state leaves no reason for it. */
+    void check(Event event) throws IOException {
+        if (!object.file().isOfGuest()) {
+            throw verdict.refusal();
+        }
+        if (event instanceof Event.Migrated migration) {
+            migrateBack(present(object.file()), migration);
+        } else if (event instanceof Event.SnapshotTaken snapshot) {
+            deleteSnapshot(present(object.file()), snapshot.name());
+        } else if (event instanceof Event.DiskReplaced exchange) {
+            exchangeBack(exchange.from(), exchange.to());
+        } else if (event instanceof Event.DiskMoved move) {
+            throw moveBack(present(object.file()), move.from(), move.to());
+        } else if (event instanceof Event.DiskReassigned reassignment) {
+            throw giveBack(reassignment);
+        } else if (verdict.remedy().contains(UndoTable.ON_NODE)) {
+            Guest guest = present(object.file());
+            requireSameLock(guest, event);
+            throw new RefusedException(
+                    verdict.text(),
+                    verdict.remedy().replace(UndoTable.ON_NODE, "on " + guest.path().node()));
+        } else {
+            throw verdict.refusal();
+        }
+    }
+
+    private Guest present(ChangedFile file) throws IOException {
+        GuestLife life = context.view().guests().of(file.guest().orElseThrow());
+        Optional<GuestSettings> settings =
+                GuestSettings.read(life.path(), draft.present(life.path().toString()));
+        if (life.isDestroyed() || settings.isEmpty()) {
+            throw without("that guest no longer exists");
+        }
+        return new Guest(life, file, settings.get());
+    }
+
+    /** The selected migrations of a guest share one command, which reverses them at once. */
+    private void migrateBack(Guest guest, Event.Migrated migration) throws IOException {
+        List<ChangedFile> moves = List.of(guest.changed);
+        if (context.selection().isPresent()) {
+            moves =
+                    changes(guest, context.selection().get()).stream()
+                            .flatMap(change -> change.objects().stream())
+                            .filter(it -> it.has(Event.Migrated.class))
+                            .map(ChangedObject::file)
+                            .toList();
+        }
+        String node = guest.path().node();
+        String origin = node;
+        int first = moves.size();
+        while (first > 0 && nodeOf(moves.get(first - 1).pathAfter()).equals(origin)) {
+            origin = nodeOf(moves.get(--first).pathBefore());
+        }
+        if (first == moves.size() && !migration.from().equals(node)) {
+            throw without("it has moved on to " + node);
+        } else if (!origin.equals(node)) {
+            throw migration(guest, moves.get(first));
+        }
+    }
+
+    private static String nodeOf(Optional<String> path) {
+        return GuestPath.parse(path.orElseThrow()).node();
+    }
+
+    /** Advises a migration to where the guest was before a move. */
+    private RefusedException migration(Guest guest, ChangedFile move) throws IOException {
+        // A stopped guest ignores the option, and it may be started before the command is run.
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                nodeOf(move.pathBefore()),
+                                guest.isVm() ? "--online" : "--restart"));
+        SectionFile storages = storages();
+        boolean hasLocalDisks =
+                guest.settings
+                        .volumes()
+                        .map(volume -> storages.find(Disk.storageOf(volume)))
+                        .anyMatch(storage -> storage.filter(StorageTypes::isShared).isEmpty());
+        if (hasLocalDisks && !VolumeHistory.mayAllocate(head)) {
+            return without(
+                    "its local disks did not follow; move its file back while it is stopped");
+        } else if (hasLocalDisks && guest.isVm()) {
+            arguments.add("--with-local-disks");
+        }
+        Set<String> mapping = storageMapping(guest, storages, move);
+        if (!mapping.isEmpty()) {
+            arguments.add(guest.isVm() ? "--targetstorage" : "--target-storage");
+            arguments.add(String.join(",", mapping));
+        }
+        requireUnlocked(guest);
+        return new AdvisedException(
+                verdict.text(),
+                new Advice(List.of(guest.command("migrate", arguments)), "moves it back", true));
+    }
+
+    /** For each storage of the guest that its former node lacks, the one that it used there. */
+    private Set<String> storageMapping(Guest guest, SectionFile storages, ChangedFile move)
+            throws IOException {
+        String node = nodeOf(move.pathBefore());
+        Predicate<String> isThere =
+                id -> storages.find(id).filter(it -> it.allows("nodes", node)).isPresent();
+        context.versions().load(List.of(new Change(head, List.of(move))));
+        Optional<GuestSettings> then =
+                GuestSettings.read(guest.path(), context.versions().before(move));
+        Set<String> mapping = new TreeSet<>();
+        for (Disk disk : guest.settings.disks().toList()) {
+            if (!isThere.test(disk.storage()) && storages.find(disk.storage()).isPresent()) {
+                String former =
+                        then.flatMap(it -> Disk.of(disk.setting(), it.get(disk.setting())))
+                                .map(Disk::storage)
+                                .filter(isThere)
+                                .orElseThrow(
+                                        () -> without(node + " lacks storage " + disk.storage()));
+                mapping.add(disk.storage() + ":" + former);
+            }
+        }
+        return mapping;
+    }
+
+    private void deleteSnapshot(Guest guest, String name) throws IOException {
+        ObjectKey key = guest.settings.key().withSection(ObjectKey.SNAPSHOT + name);
+        if (guest.settings.file().find(key).isEmpty()) {
+            return;
+        }
+        Optional<String> time = snapshotTime(guest.settings, key);
+        if (!hasLasted(
+                guest,
+                it -> it.file().find(key).isPresent() && snapshotTime(it, key).equals(time))) {
+            throw without("it was deleted, and a later snapshot has its name");
+        }
+        throw advice(guest, List.of(guest.command("delsnapshot", List.of(name))), "removes it");
+    }
+
+    private static Optional<String> snapshotTime(GuestSettings settings, ObjectKey key) {
+        return settings.file().find(key).flatMap(snapshot -> snapshot.setting("snaptime"));
+    }
+
+    /** The merge judges an edit by hand, which moves no data, and a slot that was set again. */
+    private void exchangeBack(Disk from, Disk to) throws IOException {
+        if (!VolumeHistory.mayAllocate(head)) {
+            return;
+        }
+        Guest guest = present(object.file());
+        VolumeHistory volumes =
+                new VolumeHistory(
+                        context.view(), context.versions(), head, guest.changed, guest.path());
+        if (!guest.settings.names(to)
+                || guest.settings.find(from.volume()).filter(Disk::isAttached).isPresent()
+                || volumes.dispensable(context.target()).contains(to.volume())) {
+            return;
+        }
+        // Without an author it may have been a move, whose source lacks the newer data.
+        if (!head.by().isKnown() || !hasLasted(guest, it -> it.names(from) && it.names(to))) {
+            throw moveBack(guest, from, to);
+        }
+        String slot = attached(guest, to).setting();
+        throw advice(
+                guest,
+                List.of(guest.command("set", List.of("--" + slot, from.value()))),
+                "attaches the old volume, without those data");
+    }
+
+    private RefusedException moveBack(Guest guest, Disk from, Disk to) throws IOException {
+        String slot = attached(guest, to).setting();
+        List<String> arguments = new ArrayList<>(List.of(slot, from.storage()));
+        boolean isConverted = !format(from).equals(format(to));
+        if (storages().find(from.storage()).isEmpty()) {
+            return without("storage %s no longer exists".formatted(from.storage()));
+        } else if (guest.isVm() && isConverted) {
+            arguments.addAll(List.of("--format", format(from)));
+        } else if (guest.isVm() && from.storage().equals(to.storage())) {
+            return without("Proxmox moves no disk within a storage");
+        }
+        boolean needsStop = !guest.isVm() || slot.startsWith("tpmstate");
+        return move(guest, arguments, needsStop, "moves it back");
+    }
+
+    private static String format(Disk disk) {
+        return Stream.of("qcow2", "vmdk")
+                .filter(format -> disk.volume().endsWith("." + format))
+                .findFirst()
+                .orElse(PropertyString.options(disk.value()).getOrDefault("format", "raw"));
+    }
+
+    private RefusedException giveBack(Event.DiskReassigned event) throws IOException {
+        Guest source = present(fileOf(event.source()));
+        Guest target = present(fileOf(event.target()));
+        Disk disk = lasting(target, event.to());
+        String slot = event.from().setting();
+        if (!source.path().node().equals(target.path().node())) {
+            return without("it can only go back while both guests are on one node");
+        } else if (source.settings.get(slot).isPresent()) {
+            return without("%s of %s is in use again".formatted(slot, event.source()));
+        } else if (target.settings.isInSnapshot(disk.volume())) {
+            return without("it cannot go back while a snapshot has it");
+        }
+        requireUnlocked(source);
+        List<String> arguments =
+                List.of(
+                        disk.setting(),
+                        "--target-vmid",
+                        event.source().name(),
+                        target.isVm() ? "--target-disk" : "--target-volume",
+                        slot);
+        return move(target, arguments, disk.isAttached(), "gives it back");
+    }
+
+    /** The configuration of a guest in the whole change, of which the user may have named part. */
+    private ChangedFile fileOf(ObjectKey guest) throws IOException {
+        return context.view().change(head.number()).stream()
+                .flatMap(change -> change.objects().stream())
+                .filter(it -> it.key().equals(guest))
+                .map(ChangedObject::file)
+                .findFirst()
+                .orElseThrow(verdict::refusal);
+    }
+
+    private RefusedException move(
+            Guest guest, List<String> arguments, boolean needsStop, String effect)
+            throws IOException {
+        UndoReport.Command move =
+                guest.command(guest.isVm() ? "disk move" : "move-volume", arguments);
+        Optional<Boolean> isRunning =
+                needsStop
+                        ? context.target().api().flatMap(api -> api.isRunning(guest.path()))
+                        : Optional.of(false);
+        if (isRunning.orElse(false)) {
+            UndoReport.Command stop = guest.command("shutdown", List.of());
+            return advice(guest, List.of(stop, move, guest.command("start", List.of())), effect);
+        }
+        return advice(
+                guest,
+                List.of(move),
+                isRunning.isEmpty() ? effect + " while it is stopped" : effect);
+    }
+
+    private Disk attached(Guest guest, Disk then) throws IOException {
+        Disk disk = lasting(guest, then);
+        if (!disk.isAttached()) {
+            throw without("that volume is no longer attached");
+        }
+        return disk;
+    }
+
+    /** The disk that has the volume now, in whichever slot. */
+    private Disk lasting(Guest guest, Disk then) throws IOException {
+        if (!hasLasted(guest, it -> it.names(then))) {
+            throw without("the guest no longer has that volume");
+        }
+        return guest.settings.find(then.volume()).orElseThrow();
+    }
+
+    /** The lock of a later task must stay. */
+    private void requireSameLock(Guest guest, Event event) throws IOException {
+        Optional<String> lock = guest.settings.lock();
+        if (event instanceof Event.Bookkeeping
+                && (lock.isEmpty() || !hasLasted(guest, it -> it.lock().equals(lock)))) {
+            throw without("that lock is gone");
+        }
+    }
+
+    /** Whether all versions since the change pass a test, and no backup has replaced the guest. */
+    private boolean hasLasted(Guest guest, Predicate<GuestSettings> test) throws IOException {
+        ChangeFilter since =
+                new ChangeFilter(
+                        Optional.of(Moment.after(guest.changed.indexAfter() - 1)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        path -> GuestPath.parse(path) != null);
+        List<Change> changes = changes(guest, since);
+        context.versions().load(changes);
+        for (Change change : changes) {
+            boolean isReplaced =
+                    change.head().number() != head.number()
+                            && change.objects().stream()
+                                    .anyMatch(it -> it.has(Event.Restored.class));
+            for (ChangedFile file : change.files()) {
+                if (file.indexAfter() >= guest.changed.indexAfter()
+                        && (isReplaced
+                                || GuestSettings.read(guest.path(), context.versions().after(file))
+                                        .filter(test)
+                                        .isEmpty())) {
+                    return false;
+                }
+            }
+        }
+        return test.test(guest.settings);
+    }
+
+    /** Oldest first, each with the guest's configuration alone. */
+    private List<Change> changes(Guest guest, ChangeFilter filter) throws IOException {
+        ChangeQuery query =
+                new ChangeQuery(
+                        new Subject.OfGuest(guest.life),
+                        filter,
+                        Optional.empty(),
+                        Optional.empty(),
+                        true);
+        List<Change> changes = new ArrayList<>();
+        context.view().forEach(query, change -> changes.add(change.narrowed(guest::own)));
+        return changes;
+    }
+
+    private SectionFile storages() throws IOException {
+        return SectionFile.of(StorageTypes.PATH, draft.present(StorageTypes.PATH));
+    }
+
+    private RefusedException advice(Guest guest, List<UndoReport.Command> commands, String effect)
+            throws RefusedException {
+        requireUnlocked(guest);
+        return new AdvisedException(verdict.text(), new Advice(commands, effect, false));
+    }
+
+    private void requireUnlocked(Guest guest) throws RefusedException {
+        Optional<String> lock = guest.settings.lock();
+        if (lock.isPresent()) {
+            throw without(
+                    "%s is locked (%s); try again when its task has ended"
+                            .formatted(guest.settings.key(), lock.get()));
+        }
+    }
+
+    /** A refusal that says why it has no command. */
+    private RefusedException without(String why) {
+        return new RefusedException(verdict.text(), why);
+    }
+}
