@@ -67,12 +67,16 @@ final class SettingsCheck {
     }
 
     private void checkJob(Section job) {
-        if (!job.type().equals("vzdump") || job.property("vmid").isEmpty()) {
+        boolean hasGuests = job.property("vmid").isPresent();
+        if (!job.type().equals("vzdump") || !(hasGuests || isSet(job, "pool"))) {
             return;
         }
+        String text =
+                hasGuests
+                        ? "has both %s and vmid, so Proxmox does not run it: remove one"
+                        : "has both %s and pool, and Proxmox uses only the pool: remove one";
         for (String other : List.of("all", "exclude", "pool")) {
-            if (isSet(job, other)) {
-                String text = "has both %s and vmid, so Proxmox does not run it: remove one";
+            if (isSet(job, other) && (hasGuests || !other.equals("pool"))) {
                 addConflict(JOBS, job.id(), text.formatted(other));
             }
         }
