@@ -1,13 +1,16 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -20,31 +23,74 @@ import org.jpmxcfs.materializer.views.GuestPath;
 
 /** The present tree as it would be after the changes that were taken back so far. */
 final class Draft {
+    private final Draft base; // null unless this is a layer; the fields below hold only its edits
     private final RestorationTarget target;
     private final GuestIds guests;
     private final Map<String, Optional<byte[]>> read; // as first seen; shared by all copies
     private final SortedMap<String, Optional<byte[]>> files = new TreeMap<>();
     private final SortedMap<String, Boolean> directories = new TreeMap<>(); // whether it exists
+    private final Map<Long, GuestPath> placed = new HashMap<>(); // the last path put, by guest
     private final Map<Long, Long> broughtBack = new TreeMap<>(); // lives by the ids of guests
     private final List<String> notes = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
 
     Draft(RestorationTarget target) throws IOException {
+        this.base = null;
         this.target = target;
         this.guests = GuestIds.of(target.files());
         this.read = new TreeMap<>();
     }
 
-    /** A copy, which is discarded if one part of a change is refused. */
-    Draft(Draft other) {
-        target = other.target;
-        guests = other.guests;
-        read = other.read;
-        files.putAll(other.files);
-        directories.putAll(other.directories);
-        broughtBack.putAll(other.broughtBack);
-        notes.addAll(other.notes);
-        findings.addAll(other.findings);
+    /** A layer over a draft, which is discarded if one part of a change is refused. */
+    Draft(Draft base) {
+        this.base = base;
+        target = base.target;
+        guests = base.guests;
+        read = base.read;
+    }
+
+    /** Takes over the edits of a layer, at a cost that does not depend on earlier edits. */
+    void adopt(Draft layer) {
+        for (Draft one : layer.layersAbove(this)) {
+            files.putAll(one.files);
+            directories.putAll(one.directories);
+            placed.putAll(one.placed);
+            broughtBack.putAll(one.broughtBack);
+            notes.addAll(one.notes);
+            findings.addAll(one.findings);
+        }
+    }
+
+    /** Lowest first; all of them if {@code lower} is null. */
+    private Deque<Draft> layersAbove(Draft lower) {
+        Deque<Draft> layers = new ArrayDeque<>();
+        for (Draft one = this; one != null && one != lower; one = one.base) {
+            layers.addFirst(one);
+        }
+        return layers;
+    }
+
+    private <K, V> SortedMap<K, V> merged(Draft lower, Function<Draft, Map<K, V>> field) {
+        SortedMap<K, V> all = new TreeMap<>();
+        layersAbove(lower).forEach(one -> all.putAll(field.apply(one)));
+        return all;
+    }
+
+    private <V> Optional<V> topmost(Function<Draft, V> lookUp) {
+        for (Draft one = this; one != null; one = one.base) {
+            V value = lookUp.apply(one);
+            if (value != null) {
+                return Optional.of(value);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a file exists, given that it does at present or was put. */
+    private boolean exists(GuestPath guest) {
+        return topmost(one -> one.files.get(guest.toString()))
+                .map(Optional::isPresent)
+                .orElse(true);
     }
 
     SharedFiles tree() {
@@ -60,7 +106,7 @@ final class Draft {
     }
 
     Optional<byte[]> content(String path) throws IOException {
-        return files.getOrDefault(path, present(path));
+        return topmost(one -> one.files.get(path)).orElse(present(path));
     }
 
     /**
@@ -68,35 +114,26 @@ final class Draft {
      */
     SortedMap<String, List<ObjectChange>> editsSince(Draft original) throws IOException {
         SortedMap<String, List<ObjectChange>> edits = new TreeMap<>();
-        for (String path : files.keySet()) {
-            if (!files.get(path).equals(original.files.get(path))) {
-                edits.put(path, ObjectFile.changes(path, original.content(path), content(path)));
-            }
+        for (String path : merged(original, one -> one.files).keySet()) {
+            edits.put(path, ObjectFile.changes(path, original.content(path), content(path)));
         }
         return edits;
     }
 
     /** The configurations of all guests. */
     List<GuestPath> guests() {
-        return Stream.concat(guests.paths().stream(), files.keySet().stream().map(GuestPath::parse))
-                .filter(Objects::nonNull)
+        return Stream.concat(
+                        guests.paths().stream(), merged(null, one -> one.placed).values().stream())
                 .distinct()
-                .filter(
-                        guest ->
-                                !files.containsKey(guest.toString())
-                                        || files.get(guest.toString()).isPresent())
+                .filter(this::exists)
                 .toList();
     }
 
     /** Where the guest with an id is configured; empty if the id is free. */
     Optional<GuestPath> guest(long id) {
-        for (Map.Entry<String, Optional<byte[]>> file : files.entrySet()) {
-            GuestPath guest = GuestPath.parse(file.getKey());
-            if (guest != null && guest.id() == id && file.getValue().isPresent()) {
-                return Optional.of(guest);
-            }
-        }
-        return guests.holder(id).filter(guest -> !files.containsKey(guest.toString()));
+        return topmost(one -> one.placed.get(id))
+                .filter(this::exists)
+                .or(() -> guests.holder(id).filter(this::exists));
     }
 
     /** Notes which of the guests that have had an id is configured in this draft. */
@@ -105,13 +142,17 @@ final class Draft {
     }
 
     Optional<Long> broughtBack(long id) {
-        return Optional.ofNullable(broughtBack.get(id));
+        return topmost(one -> one.broughtBack.get(id));
     }
 
     /** Gives a file a content, or deletes it. */
     void put(String path, Optional<byte[]> content) throws IOException {
         if (!Versions.isSame(content(path), content)) {
             files.put(path, content);
+            GuestPath guest = GuestPath.parse(path);
+            if (guest != null && content.isPresent()) {
+                placed.put(guest.id(), guest);
+            }
         }
     }
 
@@ -124,7 +165,7 @@ final class Draft {
     }
 
     List<String> notes() {
-        return List.copyOf(notes);
+        return layersAbove(null).stream().flatMap(one -> one.notes.stream()).toList();
     }
 
     /** Adds a finding that only the history shows, and not the files. */
@@ -133,24 +174,31 @@ final class Draft {
     }
 
     List<String> findings() {
-        return List.copyOf(findings);
+        return layersAbove(null).stream().flatMap(one -> one.findings.stream()).toList();
     }
 
     /** Whether it has other files or directories than the draft that it was copied from. */
     boolean differsFrom(Draft original) {
-        return !files.equals(original.files) || !directories.equals(original.directories);
+        return !merged(original, one -> one.files).isEmpty()
+                || merged(original, one -> one.directories).entrySet().stream()
+                        .anyMatch(
+                                it ->
+                                        !original.topmost(one -> one.directories.get(it.getKey()))
+                                                .equals(Optional.of(it.getValue())));
     }
 
     /** The actions that make the tree so. Each expects its file as this draft has seen it. */
     RestorationPlan plan() throws IOException {
         SortedMap<String, byte[]> wanted = new TreeMap<>();
-        files.forEach(
-                (path, content) -> {
-                    if (!Versions.isSame(content, read.get(path))) {
-                        wanted.put(path, content.orElse(null));
-                    }
-                });
-        RestorationPlan plan = RestorationPlan.of(wanted, directories, target);
+        merged(null, one -> one.files)
+                .forEach(
+                        (path, content) -> {
+                            if (!Versions.isSame(content, read.get(path))) {
+                                wanted.put(path, content.orElse(null));
+                            }
+                        });
+        RestorationPlan plan =
+                RestorationPlan.of(wanted, merged(null, one -> one.directories), target);
         for (RestorationPlan.Action action : plan.actions()) {
             if (wanted.containsKey(action.path())) {
                 RestorationPlan.requireUnchanged(

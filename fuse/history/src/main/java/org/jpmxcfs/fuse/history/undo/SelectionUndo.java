@@ -193,7 +193,7 @@ final class SelectionUndo {
                         || guests.stream().anyMatch(guest -> !guest.life.isDestroyed())) {
                     undone.add(change.head());
                 }
-                draft = next;
+                draft.adopt(next);
             } catch (RefusedException refused) {
                 skipped.add(new UndoPlan.Skipped(change.head(), refused));
                 guests.stream()
