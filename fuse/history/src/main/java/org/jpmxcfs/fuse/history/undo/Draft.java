@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -118,6 +119,11 @@ final class Draft {
             edits.put(path, ObjectFile.changes(path, original.content(path), content(path)));
         }
         return edits;
+    }
+
+    /** The files that were written or deleted. */
+    Set<String> paths() {
+        return merged(null, one -> one.files).keySet();
     }
 
     /** The configurations of all guests. */

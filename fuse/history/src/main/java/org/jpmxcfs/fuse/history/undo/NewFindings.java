@@ -57,6 +57,7 @@ final class NewFindings {
             return findings;
         }
         findings.addAll(draft.findings());
+        CertificatePair.splitBy(draft).forEach(pair -> findings.add(pair.finding()));
         addFaults(draft, plan, findings);
         for (RestorationPlan.Action action : plan.actions()) {
             GuestPath guest = GuestPath.parse(action.path());
