@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,14 +34,14 @@ import org.jpmxcfs.log.util.RefusedException;
  * is refused, the guest keeps its firewall, pool and permissions too.
  *
  * <p>Findings and the refusal of a new guest show only after later changes were planned, so the
- * planning is repeated with what it has learned.
+ * planning is repeated with what it has learned. A check may read the whole tree, so the changes
+ * that bring a finding are found by bisection.
  */
 final class SelectionUndo {
-    private record NewGuest(GuestLife life, ChangeHead creation) {
-        boolean isChangedBy(Change change) {
-            return change.files().stream().anyMatch(file -> isConfiguration(file, life));
-        }
-    }
+    private record NewGuest(GuestLife life, ChangeHead creation) {}
+
+    /** A change that is taken back, or stays for a reason. */
+    private record Outcome(Change change, Optional<RefusedException> refusal) {}
 
     private final ChangeUndo.Context context;
     private final ChangeFilter filter;
@@ -54,8 +55,8 @@ final class SelectionUndo {
     private final Set<String> avoidedFindings = new HashSet<>();
 
     // The result of the last pass.
-    private final List<ChangeHead> undone = new ArrayList<>();
-    private final List<UndoPlan.Skipped> skipped = new ArrayList<>();
+    private final List<Outcome> outcomes = new ArrayList<>();
+    private final Set<Long> takenBack = new HashSet<>();
 
     SelectionUndo(ChangeUndo.Context context, ChangeFilter filter) {
         this.context = context;
@@ -84,18 +85,24 @@ final class SelectionUndo {
             if (stayingGuests.size() > stayingCount) {
                 continue;
             }
-            List<String> findings = newFindings.of(draft);
-            if (context.options().isForced() || !avoidedFindings.addAll(findings)) {
+            if (!avoidedFindings.addAll(findingsToAvoid(draft))) {
                 statesLeft.forEach(draft::note);
                 withoutUser().ifPresent(draft::note);
-                return new UndoPlan(
-                        List.copyOf(undone),
-                        List.copyOf(skipped),
-                        draft.notes(),
-                        findings,
-                        draft.plan());
+                return planOf(draft, newFindings.of(draft));
             }
         }
+    }
+
+    private UndoPlan planOf(Draft draft, List<String> findings) throws IOException {
+        List<ChangeHead> undone = new ArrayList<>();
+        List<UndoPlan.Skipped> skipped = new ArrayList<>();
+        for (Outcome outcome : outcomes) {
+            ChangeHead head = outcome.change.head();
+            outcome.refusal.ifPresentOrElse(
+                    refused -> skipped.add(new UndoPlan.Skipped(head, refused)),
+                    () -> undone.add(head));
+        }
+        return new UndoPlan(undone, skipped, draft.notes(), findings, draft.plan());
     }
 
     private static boolean isSelectable(Change change) {
@@ -179,29 +186,81 @@ final class SelectionUndo {
     }
 
     private Draft pass(Draft present) throws IOException {
-        undone.clear();
-        skipped.clear();
-        Set<Long> takenBack = new HashSet<>();
+        outcomes.clear();
+        takenBack.clear();
         Draft draft = new Draft(present);
-        for (Change change : changes) {
-            List<NewGuest> guests =
-                    newGuests.values().stream().filter(guest -> guest.isChangedBy(change)).toList();
-            try {
-                Draft next = undo(change, guests, draft, takenBack);
-                takenBack.add(change.head().number());
-                if (next.differsFrom(draft)
-                        || guests.stream().anyMatch(guest -> !guest.life.isDestroyed())) {
-                    undone.add(change.head());
+        undoAvoiding(changes, draft);
+        for (Outcome outcome : outcomes) {
+            for (NewGuest guest : newGuestsOf(outcome.change)) {
+                if (outcome.refusal.isPresent() && isRemovedWith(outcome.change, guest)) {
+                    stayingGuests.putIfAbsent(guest, outcome.refusal.get().getMessage());
                 }
-                draft.adopt(next);
-            } catch (RefusedException refused) {
-                skipped.add(new UndoPlan.Skipped(change.head(), refused));
-                guests.stream()
-                        .filter(guest -> isRemovedWith(change, guest))
-                        .forEach(guest -> stayingGuests.putIfAbsent(guest, refused.getMessage()));
             }
         }
         return draft;
+    }
+
+    /** Takes changes back in a draft, except those that bring an avoided finding. */
+    private void undoAvoiding(List<Change> some, Draft draft) throws IOException {
+        int count = outcomes.size();
+        Draft trial = new Draft(draft);
+        for (Change change : some) {
+            undoOrSkip(change, trial);
+        }
+        List<String> findings =
+                avoidedFindings.isEmpty() || !trial.differsFrom(draft)
+                        ? List.of()
+                        : findingsToAvoid(trial).stream()
+                                .filter(avoidedFindings::contains)
+                                .toList();
+        if (findings.isEmpty()) {
+            draft.adopt(trial);
+            return;
+        }
+        outcomes.subList(count, outcomes.size()).clear();
+        some.forEach(change -> takenBack.remove(change.head().number()));
+        if (some.size() == 1) {
+            RefusedException refusal =
+                    CertificatePair.splitBy(trial).stream()
+                            .findFirst()
+                            .map(CertificatePair::refusal)
+                            .orElseGet(() -> NewFindings.refusal(findings));
+            outcomes.add(new Outcome(some.get(0), Optional.of(refusal)));
+        } else {
+            undoAvoiding(some.subList(0, some.size() / 2), draft);
+            undoAvoiding(some.subList(some.size() / 2, some.size()), draft);
+        }
+    }
+
+    /** A selection never brings back a key, so even a forced one must leave its certificate. */
+    private List<String> findingsToAvoid(Draft draft) throws IOException {
+        return context.options().isForced()
+                ? CertificatePair.splitBy(draft).stream().map(CertificatePair::finding).toList()
+                : newFindings.of(new Draft(draft)); // without its notes
+    }
+
+    private void undoOrSkip(Change change, Draft draft) throws IOException {
+        List<NewGuest> guests = newGuestsOf(change);
+        try {
+            Draft next = undo(change, guests, draft);
+            takenBack.add(change.head().number());
+            if (next.differsFrom(draft)
+                    || guests.stream().anyMatch(guest -> !guest.life.isDestroyed())) {
+                outcomes.add(new Outcome(change, Optional.empty()));
+            }
+            draft.adopt(next);
+        } catch (RefusedException refused) {
+            outcomes.add(new Outcome(change, Optional.of(refused)));
+        }
+    }
+
+    private List<NewGuest> newGuestsOf(Change change) {
+        return change.files().stream()
+                .filter(ChangedFile::isOfGuest)
+                .map(file -> newGuests.get(file.guest().orElseThrow().life()))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
     private static boolean isRemovedWith(Change change, NewGuest guest) {
@@ -209,8 +268,7 @@ final class SelectionUndo {
     }
 
     /** Takes a change back. Of the new guests that it touches, only a creation is planned. */
-    private Draft undo(Change change, List<NewGuest> guests, Draft before, Set<Long> takenBack)
-            throws IOException {
+    private Draft undo(Change change, List<NewGuest> guests, Draft before) throws IOException {
         for (NewGuest guest : guests) {
             requireRemovable(guest, change);
         }
@@ -241,13 +299,6 @@ final class SelectionUndo {
                             .flatMap(edit -> NameUse.in(edit).stream())
                             .anyMatch(use -> use.name().equals(guest.life.key().name()))) {
                 requireRemovable(guest, change);
-            }
-        }
-        if (!avoidedFindings.isEmpty() && next.differsFrom(before)) {
-            List<String> findings =
-                    newFindings.of(next).stream().filter(avoidedFindings::contains).toList();
-            if (!findings.isEmpty()) {
-                throw NewFindings.refusal(findings);
             }
         }
         secrets.forEach(next::note);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,8 @@ import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.transport.pki.Authority;
+import org.jpmxcfs.transport.pki.Pem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +36,7 @@ class SelectionUndoTest {
             new ChangeFilter(Optional.empty(), Optional.empty(), Optional.of(TOKEN), path -> true);
 
     private UndoBench bench;
+    private int pid = 50;
 
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
@@ -186,6 +191,73 @@ class SelectionUndoTest {
         assertEquals("cores: 1\n", bench.text(GUEST));
         assertTrue(again.isEmpty());
         assertEquals(List.of(), again.skipped());
+    }
+
+    @Test
+    void shouldLeaveOnlyTheStorageThatALaterGuestUses() throws IOException {
+        for (int id = 110; id < 117; id++) {
+            String guest = GUEST.replace("103", Integer.toString(id));
+            bench.save(guest, "cores: 1\n");
+            bench.save(TOKEN, guest, "cores: 2\n");
+            if (id == 112) {
+                bench.save(TOKEN, "storage.cfg", STORAGES + "\nnfs: new\n\tcontent images\n");
+            }
+        }
+        bench.save(GUEST, "scsi0: new:103/vm-103-disk-0.raw\n");
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertEquals(7, plan.changes().size());
+        assertEquals(7, plan.files().actions().size());
+        assertEquals(1, plan.skipped().size());
+        assertEquals(List.of(), plan.findings());
+    }
+
+    @Test
+    void shouldLeaveACertificateWithItsKey() throws IOException {
+        install("anna@pve");
+        long certificate = install(TOKEN);
+
+        UndoPlan plan = bench.plan(true, undo -> undo.ofAll(OF_TOKEN));
+
+        assertTrue(plan.isEmpty());
+        assertContains("pveproxy-ssl.key are undone together", plan.skipped().get(0).reason());
+        assertContains("does not match its key", bench.refusal(certificate));
+    }
+
+    @Test
+    void shouldBringBackTheCertificateOfThePresentKey() throws IOException {
+        install("anna@pve");
+        bench.save(byHand(TOKEN), "nodes/a/pveproxy-ssl.pem", Pem.of(authority().certificate()));
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertEquals(1, plan.files().actions().size());
+        assertEquals(List.of(), plan.findings());
+    }
+
+    @Test
+    void shouldNotGiveAJobASecondWayToSelectGuests() throws IOException {
+        String job = "vzdump: nightly\n\tschedule daily\n\t%s\n";
+        bench.save("jobs.cfg", job.formatted("all 1"));
+        long second = bench.save("jobs.cfg", job.formatted("vmid 103"));
+        bench.save("jobs.cfg", job.formatted("pool p1"));
+
+        assertContains("has both all and pool", bench.refusal(second));
+    }
+
+    private long install(String user) throws IOException {
+        Authority pair = authority();
+        bench.save(byHand(user), "nodes/a/pveproxy-ssl.key", Pem.of(pair.key()));
+        return bench.save(byHand(user), "nodes/a/pveproxy-ssl.pem", Pem.of(pair.certificate()));
+    }
+
+    private Author byHand(String user) {
+        return new Author(0, Author.NO_LOGIN, ++pid, "cp", user, "");
+    }
+
+    private static Authority authority() {
+        return Authority.create("test", new SecureRandom(), InstantSource.system());
     }
 
     private void provision() throws IOException {
