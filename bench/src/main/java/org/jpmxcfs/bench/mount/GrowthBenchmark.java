@@ -3,6 +3,8 @@ package org.jpmxcfs.bench.mount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -72,7 +75,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
             cluster.create();
             cluster.change(2 * count);
             Node node = new Node(place, daemon);
-            node.run("history", "-n", "1", node.data);
+            node.run(0, "history", "-n", "1", node.data);
             addCell("writes, and the view's build", seconds(ProcessUsage.time(daemon.process())));
         }
         try (Daemon daemon = program.start(place, List.of())) {
@@ -100,6 +103,43 @@ public final class GrowthBenchmark implements Callable<Integer> {
         node.measure("health after a change", "health", mount);
         node.measure("check", "check", mount);
         node.measure("undo of one setting", "undo", change, "--yes", "--mount=" + mount);
+        measureSelection(node);
+    }
+
+    /** An edit of each guest, after the creation of a storage that a later guest uses. */
+    private void measureSelection(Node node) throws IOException, InterruptedException {
+        Path mount = node.daemon.mountPoint();
+        String since = "--since=" + node.daemon.appliedIndex();
+        Files.writeString(
+                mount.resolve("storage.cfg"),
+                "\ndir: extra\n\tpath /extra\n\tcontent images\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+        List<Path> guests;
+        try (Stream<Path> files = Files.walk(mount.resolve("nodes"))) {
+            guests = files.filter(file -> file.toString().endsWith(".conf")).toList();
+        }
+        for (Path guest : guests) {
+            Path temporary = Path.of(guest + ".tmp.1");
+            Files.writeString(
+                    temporary, Files.readString(guest).replaceFirst("(?m)^memory: ", "memory: 1"));
+            Files.move(temporary, guest, StandardCopyOption.ATOMIC_MOVE);
+        }
+        String until = "--until=" + node.daemon.appliedIndex();
+        Files.writeString(
+                guests.get(0).resolveSibling("999999.conf"),
+                "scsi0: extra:999999/vm-999999-disk-0.raw\n");
+        node.run(0, "history", "-n", "1", node.data);
+        node.awaitIdle();
+        node.measure(
+                1,
+                "undo --by, one must stay",
+                "undo",
+                "--by=root",
+                since,
+                until,
+                "--dry-run",
+                "--mount=" + mount);
     }
 
     private static long viewBytes(Path place) throws IOException {
@@ -127,10 +167,15 @@ public final class GrowthBenchmark implements Callable<Integer> {
         }
 
         void measure(String row, String... words) throws IOException, InterruptedException {
+            measure(0, row, words);
+        }
+
+        void measure(int status, String row, String... words)
+                throws IOException, InterruptedException {
             Process process = daemon.process();
             ProcessUsage.resetPeaks(process);
             Duration before = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
-            long commandPeak = run(words);
+            long commandPeak = run(status, words);
             awaitIdle();
             Duration after = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
             long childrenPeak = process.descendants().mapToLong(ProcessUsage::peakMebibytes).sum();
@@ -158,7 +203,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
         }
 
         /** Runs a command to its end, and returns its peak of resident memory in MiB. */
-        long run(String... words) throws IOException, InterruptedException {
+        long run(int status, String... words) throws IOException, InterruptedException {
             List<String> command = new ArrayList<>(List.of(program.launcher()));
             command.addAll(List.of(words));
             Process process =
@@ -170,7 +215,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
             while (!process.waitFor(SAMPLE_MILLIS, TimeUnit.MILLISECONDS)) {
                 peak = Math.max(peak, ProcessUsage.peakMebibytes(process.toHandle()));
             }
-            if (process.exitValue() != 0) {
+            if (process.exitValue() != status) {
                 throw new IOException(command + " has failed: " + Files.readString(output));
             }
             return peak;
