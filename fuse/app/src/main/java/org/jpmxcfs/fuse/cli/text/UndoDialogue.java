@@ -40,9 +40,11 @@ public record UndoDialogue(
         if (plan.isEmpty()) {
             report = plan.carryOut(report, Processes.self(), UndoPlan.numberedBy(node));
             people.println(
-                    plan.skipped().isEmpty()
-                            ? "Nothing to do: no such change is in effect."
-                            : "Nothing was changed.");
+                    !plan.skipped().isEmpty()
+                            ? "Nothing was changed."
+                            : plan.notes().contains(UndoPlan.NO_MATCH)
+                                    ? "Nothing to do: nothing matched."
+                                    : "Nothing to do: no such change is in effect.");
         } else if (isDry) {
             people.println("This was a dry run: nothing was changed.");
         } else {

@@ -102,6 +102,9 @@ final class SelectionUndo {
                     refused -> skipped.add(new UndoPlan.Skipped(head, refused)),
                     () -> undone.add(head));
         }
+        if (changes.isEmpty()) {
+            draft.note(UndoPlan.NO_MATCH);
+        }
         return new UndoPlan(undone, skipped, draft.notes(), findings, draft.plan());
     }
 

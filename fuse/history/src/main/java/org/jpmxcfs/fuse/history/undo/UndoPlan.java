@@ -38,6 +38,10 @@ public record UndoPlan(
         RestorationPlan files,
         boolean isPartial) {
 
+    /** The note of a selection without changes. */
+    public static final String NO_MATCH =
+            "no change matches the selection; 'jpmxcfs history' lists all";
+
     /** A change that stays, with the reason and the remedy. */
     public record Skipped(ChangeHead change, RefusedException refusal) {
         public String reason() {

@@ -237,6 +237,15 @@ class SelectionUndoTest {
     }
 
     @Test
+    void shouldSayIfNothingMatches() throws IOException {
+        assertEquals(List.of(UndoPlan.NO_MATCH), bench.plan(undo -> undo.ofAll(OF_TOKEN)).notes());
+        bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+
+        assertEquals(List.of(), bench.plan(undo -> undo.ofAll(OF_TOKEN)).notes());
+    }
+
+    @Test
     void shouldNotGiveAJobASecondWayToSelectGuests() throws IOException {
         String job = "vzdump: nightly\n\tschedule daily\n\t%s\n";
         bench.save("jobs.cfg", job.formatted("all 1"));
