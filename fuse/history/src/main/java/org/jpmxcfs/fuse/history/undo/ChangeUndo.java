@@ -172,6 +172,9 @@ final class ChangeUndo {
             } else if (!states.contains(file) && !(hasObjects && file.isBlank())) {
                 // Proxmox may have filled a blank file since.
                 fileUndo(file, draft, takenBack).plan(named);
+                if (!file.isDirectory()) {
+                    draft.noteEarlier(file.path(), context.versions.before(file));
+                }
             }
         }
         new Dependence(context, change, takenBack, draft).check(before);

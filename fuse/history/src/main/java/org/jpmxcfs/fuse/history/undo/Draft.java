@@ -30,6 +30,7 @@ final class Draft {
     private final Map<String, Optional<byte[]>> read; // as first seen; shared by all copies
     private final SortedMap<String, Optional<byte[]>> files = new TreeMap<>();
     private final SortedMap<String, Boolean> directories = new TreeMap<>(); // whether it exists
+    private final Map<String, Optional<byte[]>> earlier = new HashMap<>();
     private final Map<Long, GuestPath> placed = new HashMap<>(); // the last path put, by guest
     private final Map<Long, Long> broughtBack = new TreeMap<>(); // lives by the ids of guests
     private final List<String> notes = new ArrayList<>();
@@ -55,6 +56,7 @@ final class Draft {
         for (Draft one : layer.layersAbove(this)) {
             files.putAll(one.files);
             directories.putAll(one.directories);
+            earlier.putAll(one.earlier);
             placed.putAll(one.placed);
             broughtBack.putAll(one.broughtBack);
             notes.addAll(one.notes);
@@ -162,6 +164,11 @@ final class Draft {
         }
     }
 
+    /** Notes the content that a file had before a change that is taken back. */
+    void noteEarlier(String path, Optional<byte[]> content) {
+        earlier.put(path, content);
+    }
+
     void putDirectory(String path, boolean exists) {
         directories.put(path, exists);
     }
@@ -204,7 +211,8 @@ final class Draft {
                             }
                         });
         RestorationPlan plan =
-                RestorationPlan.of(wanted, merged(null, one -> one.directories), target);
+                RestorationPlan.of(wanted, merged(null, one -> one.directories), target)
+                        .returningTo(merged(null, one -> one.earlier));
         for (RestorationPlan.Action action : plan.actions()) {
             if (wanted.containsKey(action.path())) {
                 RestorationPlan.requireUnchanged(

@@ -75,7 +75,7 @@ public record UndoPlan(
     }
 
     /**
-     * Carries it out as one change of the history. If it fails halfway, the same undo finishes it.
+     * Carries it out as one change of the history. If it is killed, the same undo finishes it.
      *
      * @param by the process that writes
      * @param numberedBy see {@link #numberedBy}

@@ -3,8 +3,11 @@ package org.jpmxcfs.fuse.history.undo.plan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,14 +26,18 @@ import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
  * Writes planned actions as Proxmox's own tools would: through the API where that has a way,
  * otherwise under the cluster lock of the file. It writes nothing over a newer version, and reads
- * each result back.
+ * each result back. If a step fails, it takes back the earlier ones.
  */
 final class PlanWriter {
     /** How long a change that another node has acknowledged may take to arrive here. */
@@ -38,20 +45,48 @@ final class PlanWriter {
 
     private static final String SDN_LOCK = "sdn/.lock";
 
-    private final RestorationTarget target;
-    private final Consumer<String> remarks;
+    /**
+     * A step that may have changed its file.
+     *
+     * @param left the file as the step has left it; the wanted one while that is unknown
+     */
+    private record Begun(Step step, Optional<byte[]> left) {}
 
-    /** A writer that passes on sentences about results, such as that a change is pending. */
-    PlanWriter(RestorationTarget target, Consumer<String> remarks) {
+    private final RestorationTarget target;
+    private final Map<String, Optional<byte[]>> earlier;
+    private final List<String> remarks = new ArrayList<>();
+    private final Map<String, Begun> begun = new LinkedHashMap<>(); // by path
+
+    /**
+     * A writer for one list of steps.
+     *
+     * @param earlier contents that files had once, by path
+     */
+    PlanWriter(RestorationTarget target, Map<String, Optional<byte[]>> earlier) {
         this.target = target;
-        this.remarks = remarks;
+        this.earlier = earlier;
+    }
+
+    /**
+     * Carries out all steps or none, and returns sentences about the result.
+     *
+     * @param written gets the actions that have happened; after a failure, those that remain
+     */
+    List<String> write(List<Step> steps, Consumer<Action> written) throws IOException {
+        try {
+            write(steps);
+        } catch (IOException failure) {
+            throw takeBack(failure, written);
+        }
+        steps.forEach(step -> written.accept(step.action()));
+        return remarks;
     }
 
     /**
      * Carries out no step unless all locks are free and all files are as planned. No lock is held
      * during a request, because Proxmox takes the same locks.
      */
-    void write(List<Step> steps, Consumer<Action> written) throws IOException {
+    private void write(List<Step> steps) throws IOException {
         for (Step step : steps) {
             requireSendable(step);
         }
@@ -65,18 +100,98 @@ final class PlanWriter {
                         requireStillStopped(action);
                     }
                     requireSdnUnlocked(files, all);
-                    return write(files, all.subList(0, leading), written);
+                    return write(files, all.subList(0, leading));
                 });
         List<Action> rest = new ArrayList<>();
         for (Step step : steps.subList(leading, steps.size())) {
             if (step.update().isPresent()) {
                 update(step.action(), step.update().get());
-                written.accept(step.action());
             } else {
                 rest.add(step.action());
             }
         }
-        underLocks(rest, files -> write(files, rest, written));
+        underLocks(rest, files -> write(files, rest));
+    }
+
+    /** Takes back the begun steps, newest first. Returns the failure with the outcome. */
+    private IOException takeBack(IOException failure, Consumer<Action> remaining) {
+        List<Begun> steps = new ArrayList<>(begun.values());
+        Collections.reverse(steps);
+        List<String> outcomes = new ArrayList<>();
+        int count = 0;
+        for (Begun one : steps) {
+            Action action = one.step.action();
+            try {
+                count += takeBack(one) ? 1 : 0;
+            } catch (IOException stays) {
+                remaining.accept(action);
+                outcomes.add(
+                        "%s could not be set back (%s)"
+                                .formatted(nameOf(action), RestorationPlan.reason(stays)));
+            }
+        }
+        if (count > 0) {
+            outcomes.add(
+                    0,
+                    "what it had written to %s was set back".formatted(Plural.of(count, "file")));
+        }
+        return outcomes.isEmpty()
+                ? failure
+                : new UserException(
+                        RestorationPlan.reason(failure) + "; " + String.join("; ", outcomes));
+    }
+
+    /** Returns whether there was something to take back. */
+    private boolean takeBack(Begun one) throws IOException {
+        Action action = one.step.action();
+        String path = action.path();
+        Optional<byte[]> now = read(action);
+        if (action.present().isEmpty() && action.wanted().isEmpty()) { // a directory
+            boolean isMade = action.kind() == Kind.MAKE_DIRECTORY;
+            if (isMade != (target.files().kind(path) == SharedFiles.Kind.DIRECTORY)) {
+                return false;
+            }
+            Kind kind = isMade ? Kind.DELETE : Kind.MAKE_DIRECTORY;
+            writeAlone(new Action(kind, path, null, now), Optional.empty());
+            return true;
+        }
+        Optional<byte[]> content = Versions.isSame(now, action.present()) ? now : without(one, now);
+        if (Versions.isSame(now, content)) {
+            return false;
+        }
+        // Only the API takes a setting back in a running guest.
+        Optional<ApiUpdate> update =
+                one.step
+                        .update()
+                        .filter(sent -> !sent.changesOnlyFile())
+                        .flatMap(sent -> ApiUpdate.of(path, now, content));
+        writeAlone(replacement(path, now, content), update);
+        return true;
+    }
+
+    /** The content of a file without the effect of a step. */
+    private static Optional<byte[]> without(Begun one, Optional<byte[]> now) throws IOException {
+        Action action = one.step.action();
+        if (one.step.update().isPresent()) {
+            return one.step.update().get().takenBack(one.left, now);
+        } else if (!Versions.isSame(now, one.left)) {
+            throw new RefusedException("it was changed again", whereToLook(action));
+        } else if (action.path().equals(CorosyncConf.PATH) && action.kind() == Kind.REPLACE) {
+            // Nodes ignore a version whose number is not higher.
+            return Optional.of(
+                    ConfigVersion.successor(action.present().orElseThrow(), now.orElseThrow()));
+        }
+        return action.present();
+    }
+
+    private static Action replacement(String path, Optional<byte[]> now, Optional<byte[]> content) {
+        Kind kind = content.isEmpty() ? Kind.DELETE : now.isEmpty() ? Kind.CREATE : Kind.REPLACE;
+        return new Action(kind, path, content.orElse(null), now);
+    }
+
+    /** Carries out a step that is not taken back by itself. */
+    private void writeAlone(Action action, Optional<ApiUpdate> update) throws IOException {
+        new PlanWriter(target, Map.of()).write(List.of(new Step(action, update)));
     }
 
     private void requireSendable(Step step) throws RefusedException {
@@ -149,13 +264,11 @@ final class PlanWriter {
         }
     }
 
-    private Void write(SharedFiles files, List<Action> actions, Consumer<Action> written)
-            throws IOException {
+    private Void write(SharedFiles files, List<Action> actions) throws IOException {
         for (Action action : actions) {
             if (!isDone(action)) {
                 write(files, action);
             }
-            written.accept(action);
         }
         return null;
     }
@@ -168,6 +281,7 @@ final class PlanWriter {
 
     private void write(SharedFiles files, Action action) throws IOException {
         requireAsPlanned(files, action);
+        begin(action, Optional.empty(), action.wanted());
         switch (action.kind()) {
             case DELETE -> files.delete(action.path());
             case MAKE_DIRECTORY -> files.makeDirectory(action.path());
@@ -180,16 +294,27 @@ final class PlanWriter {
         }
     }
 
+    private void begin(Action action, Optional<ApiUpdate> update, Optional<byte[]> left) {
+        begun.put(action.path(), new Begun(new Step(action, update), left));
+    }
+
     private void update(Action action, ApiUpdate update) throws IOException {
         if (isDone(action)) {
             return;
         }
         requireAsPlanned(target.files(), action);
-        send(action, update);
+        begin(action, Optional.of(update), action.wanted());
+        try {
+            send(action, update);
+        } catch (IOException rejected) {
+            recover(action, update, rejected.getMessage());
+            return;
+        }
         Polling.await(
                 ARRIVES_WITHIN, () -> update.missedIn(update.completed(read(action))).isEmpty());
         underLocks(List.of(action), files -> complete(files, action, update));
         Optional<byte[]> result = read(action);
+        begin(action, Optional.of(update), result);
         List<String> missed = update.missedIn(result);
         if (!missed.isEmpty()) {
             throw new RefusedException(
@@ -197,42 +322,49 @@ final class PlanWriter {
                             .formatted(nameOf(action), String.join(", ", missed)),
                     whereToLook(action));
         }
-        update.remarksOn(result).forEach(remarks);
+        remarks.addAll(update.remarksOn(result));
     }
 
     private void send(Action action, ApiUpdate update) throws IOException {
         List<ProxmoxRequest> requests = new ArrayList<>(update.requests());
         update.digest()
                 .ifPresent(digest -> requests.set(0, requests.get(0).with("digest", digest)));
-        try {
-            send(requests);
-        } catch (IOException refused) {
-            throw new RefusedException(
-                    nameOf(action) + ": " + refused.getMessage(),
-                    cleanUp(action, update)
-                            ? "--without-api writes its file directly"
-                            : "a part was applied: " + whereToLook(action));
-        }
-    }
-
-    private void send(List<ProxmoxRequest> requests) throws IOException {
         for (ProxmoxRequest request : requests) {
             target.api().orElseThrow().send(request);
+            begin(action, Optional.of(update), read(action));
         }
     }
 
-    /** Discards what a refused request has left. Returns whether the settings are as before. */
+    /** Writes the file if the API cannot create its content; otherwise fails. */
+    private void recover(Action action, ApiUpdate update, String rejection) throws IOException {
+        Optional<byte[]> now = read(action);
+        Optional<byte[]> left = begun.get(action.path()).left;
+        if (!earlier.containsKey(action.path())
+                || !update.isBeyondApi(rejection, earlier.get(action.path()))
+                || !Versions.isSame(update.takenBack(left, now), action.present())) {
+            throw new RefusedException(
+                    nameOf(action) + ": " + rejection,
+                    cleanUp(action, update)
+                            ? "--without-api writes its file directly"
+                            : "a part may be pending: " + whereToLook(action));
+        }
+        writeAlone(replacement(action.path(), now, action.wanted()), Optional.empty());
+        begin(action, Optional.of(update), action.wanted());
+        remarks.add(
+                "%s was written directly, because the API cannot create what it had (%s)"
+                        .formatted(nameOf(action), rejection));
+    }
+
+    /** Discards what a refused request has left. Returns whether that has succeeded. */
     private boolean cleanUp(Action action, ApiUpdate update) throws IOException {
         try {
-            send(update.cleanUp(read(action)));
+            for (ProxmoxRequest request : update.cleanUp(read(action))) {
+                target.api().orElseThrow().send(request);
+            }
         } catch (IOException refusedAgain) {
             return false;
         }
-        Optional<ObjectFile> left = ObjectFile.read(action.path(), read(action));
-        return ObjectFile.read(action.path(), action.present())
-                .flatMap(before -> left.map(before::changesTo))
-                .filter(List::isEmpty)
-                .isPresent();
+        return true;
     }
 
     /** Writes the changes that the API does not take. */

@@ -52,6 +52,7 @@ public final class RestorationPlan {
     private final Set<String> kept;
     private final List<String> notes;
     private final List<String> remarks = new ArrayList<>();
+    private final Map<String, Optional<byte[]>> earlier = new HashMap<>();
 
     public enum Kind {
         DELETE,
@@ -136,8 +137,11 @@ public final class RestorationPlan {
             ProgressListener progress)
             throws IOException {
         try (PastState then = past.at(moment, progress)) {
-            return new ActionPlanner(now, isExact)
-                    .plan(then, path, past.isAlone(), lives, StateFiles.in(past));
+            RestorationPlan plan =
+                    new ActionPlanner(now, isExact)
+                            .plan(then, path, past.isAlone(), lives, StateFiles.in(past));
+            plan.actions.forEach(action -> plan.earlier.put(action.path, action.wanted()));
+            return plan;
         }
     }
 
@@ -168,6 +172,12 @@ public final class RestorationPlan {
             RestorationTarget target)
             throws IOException {
         return new ActionPlanner(target, false).plan(files, directories);
+    }
+
+    /** Notes contents that files had once. The API need not accept them again. */
+    public RestorationPlan returningTo(Map<String, Optional<byte[]>> contents) {
+        earlier.putAll(contents);
+        return this;
     }
 
     public List<Action> actions() {
@@ -272,7 +282,8 @@ public final class RestorationPlan {
             return obstacle;
         }
         try {
-            new PlanWriter(target, remarks::add).write(StepOrder.of(together, target), done);
+            remarks.addAll(
+                    new PlanWriter(target, earlier).write(StepOrder.of(together, target), done));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(reason(e));
@@ -281,7 +292,7 @@ public final class RestorationPlan {
 
     // An existing file is replaced, so only the configuration of the same guest elsewhere can
     // conflict.
-    private static String reason(IOException failure) {
+    static String reason(IOException failure) {
         if (failure instanceof FileAlreadyExistsException) {
             return "this guest is configured elsewhere; move or delete that first";
         }

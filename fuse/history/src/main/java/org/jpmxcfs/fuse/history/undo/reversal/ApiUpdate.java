@@ -46,6 +46,24 @@ public interface ApiUpdate {
         return List.of();
     }
 
+    /**
+     * The file without what the requests have done, and with the edits of others.
+     *
+     * @param left the file as the last accepted request has left it; the wanted one if there is
+     *     none
+     */
+    Optional<byte[]> takenBack(Optional<byte[]> left, Optional<byte[]> now);
+
+    /** Whether the requests change nothing but the file, so that a write can replace them. */
+    default boolean changesOnlyFile() {
+        return false;
+    }
+
+    /** Whether a rejection only means that the API cannot create what an earlier content had. */
+    default boolean isBeyondApi(String rejection, Optional<byte[]> earlier) {
+        return false;
+    }
+
     /** The requests that discard what a refused request has left behind. */
     default List<ProxmoxRequest> cleanUp(Optional<byte[]> left) {
         return List.of();

@@ -31,7 +31,7 @@ import org.jpmxcfs.log.model.Names;
  * API as a whole or not at all, so that one write keeps related objects consistent.
  */
 final class ClusterUpdate implements ApiUpdate {
-    /** Each request takes a second or more, and a failure leaves the earlier ones applied. */
+    /** Each request takes a second or more. */
     static final int REQUESTS_MAX = 20;
 
     private final String path;
@@ -102,6 +102,12 @@ final class ClusterUpdate implements ApiUpdate {
     private Optional<List<ProxmoxRequest>> requestsFor(ObjectChange change) {
         ObjectKey key = change.key();
         ConfigObject object = wanted.find(key).or(() -> present.find(key)).orElseThrow();
+        if (change.effect() == Effect.ADDED
+                && (key.kind() == ObjectKind.JOB || key.kind() == ObjectKind.POOL)
+                && !key.name().matches("(.*/)?[A-Za-z][^/:]*")) {
+            return Optional
+                    .empty(); // Proxmox generates or keeps such ids, but does not accept them
+        }
         return switch (key.kind()) {
             case PERMISSION -> Optional.of(AccessRequests.ofPermission(change));
             case POOL -> AccessRequests.ofPool(change);
@@ -156,6 +162,49 @@ final class ClusterUpdate implements ApiUpdate {
         return others.isEmpty()
                 ? List.of()
                 : List.of("%s: Proxmox's save also changed %s".formatted(path, others));
+    }
+
+    @Override
+    public Optional<byte[]> takenBack(Optional<byte[]> left, Optional<byte[]> now) {
+        Optional<ObjectFile> read = ObjectFile.read(path, now);
+        if (read.isEmpty()) {
+            return now;
+        }
+        // A request may add defaults to its object, or delete settings that exclude each other.
+        ObjectFile saved = ObjectFile.read(path, left).orElse(wanted);
+        ObjectFile sent = present;
+        for (ObjectChange change : changes) {
+            Optional<ConfigObject> object = saved.find(change.key());
+            sent = object.isPresent() ? sent.with(object.get()) : sent.without(change.key());
+        }
+        ObjectFile result = SettingMerge.of(sent, present, read.get()).withTheirs();
+        boolean isAsBefore = isPlain(result) && present.changesTo(result).isEmpty();
+        return isAsBefore ? present.content() : result.content();
+    }
+
+    /** The API also registers a subnet with the IPAM. */
+    @Override
+    public boolean changesOnlyFile() {
+        return changes.get(0).key().kind() != ObjectKind.SUBNET;
+    }
+
+    /**
+     * Only the status 400 judges values. The check of parameters concerns the changed objects; any
+     * other may have found a conflict with a later edit of the file.
+     */
+    @Override
+    public boolean isBeyondApi(String rejection, Optional<byte[]> earlier) {
+        Optional<ObjectFile> then = ObjectFile.read(path, earlier);
+        if (then.isEmpty()
+                || !changesOnlyFile()
+                || !rejection.startsWith(ProxmoxApi.REFUSES + "400 ")) {
+            return false;
+        }
+        List<ObjectKey> merged =
+                then.get().changesTo(wanted).stream().map(ObjectChange::key).toList();
+        return rejection.contains("400 Parameter verification failed")
+                ? changes.stream().map(ObjectChange::key).noneMatch(merged::contains)
+                : merged.isEmpty();
     }
 
     private Optional<List<ObjectChange>> differences(Optional<byte[]> read) {

@@ -95,6 +95,24 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
                                         pending.size() == 1 ? "is" : "are"));
     }
 
+    @Override
+    public Optional<byte[]> takenBack(Optional<byte[]> left, Optional<byte[]> now) {
+        Optional<GuestSettings> read = GuestSettings.read(guest, now);
+        if (read.isEmpty()) {
+            return now;
+        } else if (Versions.isSame(left, now)) {
+            return present.file().content();
+        }
+        GuestSettings result = read.get();
+        for (SettingChange change : changes()) {
+            String name = change.name();
+            if (GuestValues.isSame(name, result.get(name), change.after())) {
+                result = result.with(name, change.before());
+            }
+        }
+        return result.file().content();
+    }
+
     /** Reverts the pending changes of a refused request, which the next edit would apply. */
     @Override
     public List<ProxmoxRequest> cleanUp(Optional<byte[]> left) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,7 +102,7 @@ class PlanWriterTest {
                         .orElseThrow();
 
         assertTrue(arguments().contains("--revert=cores"), arguments().toString());
-        assertTrue(trouble.endsWith("a part was applied: see 'qm pending 103'"), trouble);
+        assertTrue(trouble.contains("a part may be pending: see 'qm pending 103'"), trouble);
     }
 
     @Test
@@ -165,6 +167,123 @@ class PlanWriterTest {
 
         assertEquals(isSent ? wanted : present, Files.readString(guest));
         assertTrue(isSent ? trouble.isEmpty() : trouble.contains("on that node"), trouble);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "400 Parameter verification failed., vzdump: j~\tschedule daily~\tvmid 103~, true",
+        "400 Parameter verification failed., vzdump: j~\tschedule daily~\tvmid 103~~vzdump: k~, true",
+        "400 Parameter verification failed., vzdump: j~\tschedule weekly~\tvmid 103~, false",
+        "400 Parameter verification failed., , false",
+        "400 Job is invalid., vzdump: j~\tschedule daily~\tvmid 103~, true",
+        "400 Job is invalid., vzdump: j~\tschedule daily~\tvmid 103~~vzdump: k~, false",
+        "got lock request timeout, vzdump: j~\tschedule daily~\tvmid 103~, false"
+    })
+    void shouldWriteWhatTheApiCannotCreateOrElseTakeAllBack(
+            String rejection, String earlier, boolean isWritten) throws IOException {
+        RestorationTarget target =
+                targetWith(
+                        "[ $1 = get ] && echo '{\"status\":\"stopped\"}' && exit; echo '"
+                                + rejection
+                                + "'; exit 2");
+        plan = RestorationPlan.of(guestWithJob("j"), target, false);
+        if (earlier != null) {
+            plan.returningTo(
+                    Map.of("jobs.cfg", Optional.of(Names.toBytes(earlier.replace('~', '\n')))));
+        }
+        List<RestorationPlan.Action> done = new ArrayList<>();
+
+        String trouble = plan.carryOut(plan.actions(), done::add).orElse("");
+
+        assertEquals(isWritten, Files.exists(guest));
+        assertEquals(isWritten, Files.exists(directory.resolve("tree/jobs.cfg")));
+        assertEquals(isWritten ? 2 : 0, done.size());
+        assertTrue(
+                isWritten ? trouble.isEmpty() : trouble.endsWith("to 1 file was set back"),
+                trouble);
+    }
+
+    @Test
+    void shouldNotTakeBackAFileThatSomebodyElseHasWrittenMeanwhile() throws IOException {
+        plan =
+                RestorationPlan.of(
+                        guestWithJob("j"),
+                        targetWith("echo 'cores: 8' >'" + guest + "'; exit 2"),
+                        false);
+        List<RestorationPlan.Action> done = new ArrayList<>();
+
+        String trouble = plan.carryOut(plan.actions(), done::add).orElseThrow();
+
+        assertEquals("cores: 8\n", Files.readString(guest));
+        assertEquals(List.of(GUEST), done.stream().map(RestorationPlan.Action::path).toList());
+        assertTrue(trouble.contains("vm 103 could not be set back (it was changed again"), trouble);
+    }
+
+    @Test
+    void shouldTakeBackAnAcceptedRequestThroughTheApiAndKeepOtherEdits() throws IOException {
+        Files.writeString(guest, "cores: 4\n");
+        Files.writeString(guest.resolveSibling("104.conf"), "cores: 4\n");
+        RestorationTarget target =
+                targetWith(
+                        """
+                        case "$*" in
+                        */104/*) echo 'name: other' >>'%1$s'; exit 2 ;;
+                        *--cores=*) sed -i "s/^cores: .*/cores: ${3#*=}/" '%1$s' ;;
+                        esac
+                        """
+                                .formatted(guest));
+        byte[] wanted = Names.toBytes("cores: 2\n");
+        plan =
+                RestorationPlan.of(
+                        new TreeMap<>(Map.of(GUEST, wanted, GUEST.replace("103", "104"), wanted)),
+                        target,
+                        false);
+
+        String trouble = plan.carryOut(plan.actions(), done -> {}).orElseThrow();
+
+        assertEquals("cores: 4\nname: other\n", Files.readString(guest));
+        assertTrue(trouble.endsWith("to 1 file was set back"), trouble);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1a, false", "a1b2:1, false", "a1, true"})
+    void shouldPlanNoRequestForAnIdThatTheApiRejects(String id, boolean isSent) throws IOException {
+        plan = RestorationPlan.of(guestWithJob(id), targetWith("exit 2"), false);
+
+        assertEquals(isSent, plan.steps().stream().anyMatch(step -> step.update().isPresent()));
+    }
+
+    @Test
+    void shouldTakeBackTheSideEffectsOfARequestAndKeepOtherObjects() throws IOException {
+        String job = "vzdump: j\n\tschedule %s\n\tpool p1\n";
+        String other = "\nvzdump: k\n\tall 1\n";
+        Path jobs = Files.writeString(directory.resolve("tree/jobs.cfg"), job.formatted("daily"));
+        plan =
+                RestorationPlan.of(
+                        new TreeMap<>(Map.of("jobs.cfg", Names.toBytes(job.formatted("weekly")))),
+                        targetWith(
+                                "printf 'vzdump: j\n\tschedule weekly\n%s' >'%s'"
+                                        .formatted(other, jobs)),
+                        false);
+
+        String trouble = plan.carryOut(plan.actions(), done -> {}).orElseThrow();
+
+        assertTrue(trouble.contains("did not set pool of job j"), trouble);
+        assertEquals(
+                List.of(),
+                ObjectFile.changes(
+                        "jobs.cfg",
+                        Optional.of(Names.toBytes(job.formatted("daily") + other)),
+                        Optional.of(Files.readAllBytes(jobs))));
+    }
+
+    private static SortedMap<String, byte[]> guestWithJob(String id) {
+        return new TreeMap<>(
+                Map.of(
+                        GUEST,
+                        Names.toBytes("cores: 2\n"),
+                        "jobs.cfg",
+                        Names.toBytes("vzdump: " + id + "\n\tschedule daily\n\tvmid 103\n")));
     }
 
     private RestorationTarget targetWith(String script) throws IOException {
