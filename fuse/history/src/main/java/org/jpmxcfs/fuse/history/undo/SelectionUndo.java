@@ -23,7 +23,10 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
 
 /**
@@ -52,6 +55,7 @@ final class SelectionUndo {
 
     // What earlier passes have learned.
     private final Map<NewGuest, String> stayingGuests = new HashMap<>(); // with the reason
+    private final Map<ObjectKey, ChangeHead> stayingSecrets = new HashMap<>(); // by owner
     private final Set<String> avoidedFindings = new HashSet<>();
 
     // The result of the last pass.
@@ -80,9 +84,9 @@ final class SelectionUndo {
         newFindings = new NewFindings(context.past(), changes.stream().map(Change::head).toList());
         Draft present = new Draft(context.target());
         while (true) {
-            int stayingCount = stayingGuests.size();
+            int stayingCount = stayingGuests.size() + stayingSecrets.size();
             Draft draft = pass(present);
-            if (stayingGuests.size() > stayingCount) {
+            if (stayingGuests.size() + stayingSecrets.size() > stayingCount) {
                 continue;
             }
             if (!avoidedFindings.addAll(findingsToAvoid(draft))) {
@@ -290,10 +294,16 @@ final class SelectionUndo {
         }
         List<String> secrets = undo.secretsBetween(before, next);
         if (!secrets.isEmpty() && hasRevokedSecret(rest, before, next)) {
+            rest.objects().stream()
+                    .filter(object -> TreePaths.isSecret(object.file().path()))
+                    .forEach(object -> stayingSecrets.putIfAbsent(object.key(), change.head()));
             throw new RefusedException(
                     "it was left out because of a secret (%s)"
                             .formatted(String.join(" | ", secrets)),
                     "if that is wanted, run 'jpmxcfs undo %s'".formatted(change.head().label()));
+        }
+        if (!stayingSecrets.isEmpty()) {
+            requireSecrets(before, next);
         }
         for (NewGuest guest : stayingGuests.keySet()) {
             if (change.head().number() > guest.creation.number()
@@ -306,6 +316,21 @@ final class SelectionUndo {
         }
         secrets.forEach(next::note);
         return next;
+    }
+
+    /** Refuses to bring back an object, such as a user, whose secret another change has removed. */
+    private void requireSecrets(Draft before, Draft after) throws IOException {
+        for (List<ObjectChange> edits : after.editsSince(before).values()) {
+            for (ObjectChange edit : edits) {
+                ChangeHead other = stayingSecrets.get(edit.key());
+                if (other != null && edit.effect() == ObjectChange.Effect.ADDED) {
+                    throw new RefusedException(
+                            "%s and its secret are undone together or not at all"
+                                    .formatted(edit.key()),
+                            "see change " + other.label());
+                }
+            }
+        }
     }
 
     /** The removal of a guest revokes none of its secrets, so they come back with it. */

@@ -214,6 +214,35 @@ class SelectionUndoTest {
     }
 
     @Test
+    void shouldNotBringBackAUserWithoutItsPassword() throws IOException {
+        bench.save("priv/shadow.cfg", "ben:made-up:\n");
+        bench.save(byHand(TOKEN), "priv/shadow.cfg", "");
+        bench.save(byHand(TOKEN), "user.cfg", "");
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertTrue(plan.isEmpty());
+        assertContains("user ben@pve and its secret are undone", plan.skipped().get(0).reason());
+    }
+
+    @Test
+    void shouldKeepARenamedStorageWithAllItsGuests() throws IOException {
+        String storages = "nfs: nas\n\tcontent images,iso\n";
+        String drive = "ide2: nas:iso/a.iso,media=cdrom\n";
+        bench.save("storage.cfg", storages);
+        bench.save(GUEST, drive);
+        bench.save(TOKEN, "storage.cfg", storages.replace("nas", "san"));
+        bench.save(TOKEN, GUEST, drive.replace("nas", "san"));
+        assertEquals(2, bench.plan(undo -> undo.ofAll(OF_TOKEN)).changes().size());
+        bench.save(GUEST.replace("103", "104"), "scsi0: san:104/vm-104-disk-0.raw\n");
+
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+
+        assertTrue(plan.isEmpty());
+        assertEquals(2, plan.skipped().size());
+    }
+
+    @Test
     void shouldLeaveACertificateWithItsKey() throws IOException {
         install("anna@pve");
         long certificate = install(TOKEN);
