@@ -7,10 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.check.GuestContext.Storage;
 import org.jpmxcfs.materializer.views.GuestType;
 
@@ -30,6 +32,7 @@ final class GuestCheck {
     static List<ConfigFault> of(ConfigFiles files, GuestContext context) {
         GuestCheck check = new GuestCheck(context);
         files.guests().forEach(check::checkStorages);
+        files.guests().forEach(check::checkSlots);
         files.guests().forEach(check::notePossessions);
         check.owners.entrySet().stream()
                 .filter(owned -> owned.getValue().size() > 1)
@@ -52,6 +55,31 @@ final class GuestCheck {
                 String content = isVm ? "images" : "rootdir";
                 String reason = "whose content lacks %s, so it cannot start".formatted(content);
                 add(guest, FindingCode.STORAGE_WITHOUT_DISKS, id, reason);
+            }
+        }
+    }
+
+    private void checkSlots(GuestFacts guest) {
+        String path = guest.path().toString();
+        Map<String, String> slots = new HashMap<>(); // by volume
+        for (Disk disk : Disk.in(new TreeMap<>(guest.devices()))) {
+            String first =
+                    disk.isAttached() ? slots.putIfAbsent(disk.volume(), disk.setting()) : null;
+            if (first != null && !PropertyString.has(disk.value(), "shared", true)) {
+                FindingCode code = FindingCode.DUPLICATE_DISK;
+                String text =
+                        "%s and %s have the same disk %s"
+                                .formatted(first, disk.setting(), Printable.name(disk.volume()));
+                faults.add(
+                        path,
+                        code,
+                        () ->
+                                new ConfigFault(
+                                        code,
+                                        Printable.path(path),
+                                        text,
+                                        guest.id() + " " + text,
+                                        ConfigFiles.file(path)));
             }
         }
     }

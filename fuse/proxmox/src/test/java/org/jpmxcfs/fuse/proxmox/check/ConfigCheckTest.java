@@ -271,6 +271,21 @@ class ConfigCheckTest {
     }
 
     @Test
+    void shouldFindOneVolumeInTwoSlots() {
+        String disks =
+                """
+                scsi0: fast:vm-100-disk-0
+                scsi1: fast:vm-100-disk-0,ssd=1
+                scsi2: fast:vm-100-disk-1
+                unused0: fast:vm-100-disk-1
+                """;
+
+        assertEquals(
+                List.of(GUEST + ": scsi0 and scsi1 have the same disk fast:vm-100-disk-0"),
+                found(FindingCode.DUPLICATE_DISK, Map.of(GUEST, disks)));
+    }
+
+    @Test
     void shouldFindDisksThatAGuestCannotHaveForItself() {
         String disk =
                 "scsi0: /dev/disk/by-id/ata-X1,size=1T\nscsi1: /dev/disk/by-id/wwn-2,shared=1\n";
