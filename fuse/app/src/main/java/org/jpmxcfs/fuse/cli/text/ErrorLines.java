@@ -45,6 +45,8 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
             return FailureText.oneLine(trouble.getMessage())
                     .replaceFirst("cannot convert (.*) to Pattern .*?: ", "$1 is no pattern: ")
                     .replaceFirst("positional parameter at index \\S+ \\((\\S+)\\)", "$1")
+                    .replaceFirst(
+                            "^Invalid value for (?:option '(\\S+)'|([^\\s:]+))[^:]*: ", "$1$2: ")
                     .replaceFirst("is not (an int|a long)$", "is not a whole number")
                     .replaceFirst("^Missing required subcommand$", "a command is missing");
         }
