@@ -294,7 +294,7 @@ final class GuestAdvice {
 
     /** The configuration of a guest in the whole change, of which the user may have named part. */
     private ChangedFile fileOf(ObjectKey guest) throws IOException {
-        return context.view().change(head.number()).stream()
+        return context.view().unabridged(head.number()).stream()
                 .flatMap(change -> change.objects().stream())
                 .filter(it -> it.key().equals(guest))
                 .map(ChangedObject::file)

@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -68,15 +69,7 @@ final class SelectionUndo {
     }
 
     UndoPlan plan() throws IOException {
-        context.view()
-                .forEach(
-                        new ChangeQuery(
-                                Subject.OfPath.EVERYTHING,
-                                filter,
-                                Optional.empty(),
-                                Optional.empty(),
-                                true),
-                        change -> !isSelectable(change) || changes.add(change));
+        select();
         Set<String> statesLeft = removeStates(changes);
         Collections.reverse(changes);
         context.load(changes);
@@ -112,8 +105,21 @@ final class SelectionUndo {
         return new UndoPlan(undone, skipped, draft.notes(), findings, draft.plan());
     }
 
-    private static boolean isSelectable(Change change) {
-        return change.head().undo().isEmpty() && !isRoutine(change);
+    private void select() throws IOException {
+        ChangeQuery query =
+                new ChangeQuery(
+                        Subject.OfPath.EVERYTHING,
+                        filter,
+                        Optional.empty(),
+                        Optional.empty(),
+                        true);
+        context.view()
+                .forEach(query, change -> change.head().undo().isPresent() || changes.add(change));
+        HistoryView.Expander expander = context.view().expander(query);
+        for (int i = 0; i < changes.size(); i++) {
+            changes.set(i, expander.expand(changes.get(i)));
+        }
+        changes.removeIf(SelectionUndo::isRoutine);
     }
 
     /** Removes the changes of nothing but Proxmox's state, and returns notes on its files. */

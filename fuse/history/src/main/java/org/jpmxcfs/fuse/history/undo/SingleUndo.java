@@ -128,7 +128,7 @@ final class SingleUndo {
                         "more than %d changes depend on it".formatted(dependents.size()),
                         "undo the newest of them first");
             }
-            dependents.put(number, context.view().change(number).orElseThrow());
+            dependents.put(number, context.view().unabridged(number).orElseThrow());
         }
         return dependents.size() > count;
     }

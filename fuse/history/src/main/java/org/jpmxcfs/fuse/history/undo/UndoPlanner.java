@@ -64,7 +64,7 @@ public final class UndoPlanner {
      */
     public UndoPlan of(long number, Subject subject) throws IOException {
         past.timeline().requireHeld(number);
-        Optional<Change> whole = view.change(number);
+        Optional<Change> whole = view.unabridged(number);
         Optional<Change> part = Optional.empty();
         if (whole.isPresent()) {
             long last = whole.get().head().number();
@@ -76,7 +76,9 @@ public final class UndoPlanner {
                             path -> true);
             ChangeQuery query =
                     new ChangeQuery(subject, only, Optional.empty(), Optional.empty(), true);
-            part = view.newest(query, 1).stream().findFirst();
+            for (Change found : view.newest(query, 1)) {
+                part = Optional.of(view.expander(query).expand(found));
+            }
         }
         if (part.isEmpty() && subject instanceof Subject.OfPath) {
             part = ofJournal(subject.path(), number);
@@ -102,7 +104,7 @@ public final class UndoPlanner {
                     "there is no change %d yet; 'jpmxcfs history' lists them".formatted(number));
         }
         past.timeline().requireHeld(number);
-        return view.change(number)
+        return view.unabridged(number)
                 .orElseThrow(
                         () ->
                                 new RefusedException(

@@ -255,7 +255,15 @@ public final class HistoryView implements AutoCloseable {
 
     /** All files of the change with a number, or of which that entry is a step. */
     public Optional<Change> change(long number) throws IOException {
-        ChangeReader reader = new ChangeReader(database);
+        return change(number, new ChangeReader(database));
+    }
+
+    /** The same with all settings and their whole values, however large it is. */
+    public Optional<Change> unabridged(long number) throws IOException {
+        return change(number, new ChangeReader(database).unabridged());
+    }
+
+    private Optional<Change> change(long number, ChangeReader reader) throws IOException {
         Optional<ChangeHead> head =
                 reader.head(database.number("SELECT change FROM steps WHERE entry = ?", number));
         return head.isPresent() ? Optional.of(reader.change(head.get())) : Optional.empty();

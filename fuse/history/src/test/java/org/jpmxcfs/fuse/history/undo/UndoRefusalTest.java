@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +51,33 @@ class UndoRefusalTest {
                 task("qmmove 103", "scsi0: fast:103/vm-103-disk-0.raw\nunused0: " + DISK + "\n");
 
         assertContains("'qm disk move 103 scsi0 nas' on a moves it back", bench.refusal(moved));
+    }
+
+    @Test
+    void shouldJudgeAllGuestsOfALargeChange() throws IOException {
+        long start = bench.save(GUEST, "scsi0: " + DISK + ",size=1G\n");
+        long large =
+                bench.task(
+                        "ben@pve",
+                        "script",
+                        files -> {
+                            for (int id = 200; id < 500; id++) {
+                                files.replace(
+                                        GUEST.replace("103", "" + id), Names.toBytes("cores: 1\n"));
+                            }
+                            files.replace(GUEST, Names.toBytes("scsi0: " + DISK + ",size=2G\n"));
+                        });
+        ChangeFilter since =
+                new ChangeFilter(
+                        Optional.of(Moment.after(start)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        path -> true);
+
+        assertContains("a disk cannot shrink", bench.refusal(large));
+        assertContains(
+                "a disk cannot shrink",
+                bench.plan(undo -> undo.ofAll(since)).skipped().get(0).reason());
     }
 
     @Test
