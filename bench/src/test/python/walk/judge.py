@@ -1,0 +1,189 @@
+"""Judges an undo by what the API shows after a replay of the history without the undone steps.
+
+If Proxmox rejects a step of that replay, the undo may change only what the undone steps had changed. As the manual
+says, an added disk stays as unused, destroyed data stay gone with a note, and a copy keeps what it has copied.
+"""
+
+import enum
+import re
+
+from api import FW, id_of
+from cluster import Cluster, Done
+from facts import Facts, differing
+from undoing import Attempt
+
+
+class Verdict(enum.Enum):
+    RIGHT = "right"
+    NOTHING = "nothing to do"  # and that is so
+    DATA = "refused, data"  # snapshots, moves, sizes: the manual refuses them
+    CONFLICT = "refused, conflict"  # a later step needs the change
+    REUSED = "refused, reused"  # a name means another object now
+    NO_EFFECT = "refused, no effect"  # nothing of it is left
+    POSSIBLE = "refused, possible"  # the replay has a result, so the refusal may be needless
+    WRONG = "WRONG"  # a success with another result, or advice that fails
+    HALF = "HALF"  # a failure that has changed something
+
+
+OF_DATA = {
+    "snapshot create",
+    "snapshot delete",
+    "vm_disk resize",
+    "vm_disk move",
+    "vm_disk reassign",
+    "vm_disk destroy",
+    "migration migrate",
+    "sdn apply",
+}
+
+
+def mentions(path: str, facts: Facts) -> int:
+    """How often the facts of others have the name of an object."""
+    owner, collection, name = path.rsplit("/", 2)
+    scope = ""
+    if collection in ("aliases", "ipset"):
+        scope, name = ("", "dc/" + name) if owner == FW else (owner, "guest/" + name)
+    elif owner == "/cluster/mapping":
+        name = f"mapping={name}" if collection == "usb" else f"dirid={name}"
+    elif collection == "token":
+        name = f"{id_of(owner)}!{name}"
+    word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
+    others = (f"{key} {value}" for key, value in facts.items() if key.startswith(scope) and not is_below(key, path))
+    return sum(len(word.findall(text)) for text in others if not text.startswith("~"))
+
+
+def is_below(key: str, path: str) -> bool:
+    return (key.lstrip("~") + "/").startswith(path + "/")
+
+
+class Judge:
+    """For the attempts of one history, in their order."""
+
+    def __init__(self, cluster: Cluster, history: list[Done]) -> None:
+        self.cluster, self.history = cluster, history
+        # What right undos have left is not held against later ones.
+        self.excused_steps: set[int] = set()
+        self.excused_facts: set[str] = set()
+
+    def judge(self, attempt: Attempt) -> tuple[Verdict, list[str]]:
+        if attempt.has_failed and attempt.after != attempt.before:
+            files = {path for path, _ in set(attempt.before.files) ^ set(attempt.after.files)}
+            return Verdict.HALF, ["it failed, and changed " + ", ".join(sorted(files))]
+        if attempt.has_failed and attempt.is_advice:
+            return Verdict.WRONG, ["the advice failed"]
+        if attempt.has_failed and self.history[attempt.step].kind in OF_DATA:
+            return Verdict.DATA, []
+        state, rejected = self.cluster.replay(self.history, attempt.undone)
+        conflicts = [
+            f"without it, step {i + 1} fails: {why}" for i, why in rejected.items() if i not in self.excused_steps
+        ]
+        if attempt.has_failed:
+            return (
+                (Verdict.CONFLICT, conflicts) if conflicts else self.judge_refusal(attempt, self.cluster.facts(state))
+            )
+        success = Verdict.RIGHT if attempt.after != attempt.before else Verdict.NOTHING
+        if not conflicts and state == attempt.after and not self.replaced(attempt):
+            return success, []
+        replayed, present, result = map(self.cluster.facts, (state, attempt.before, attempt.after))
+        expected = self.expected(attempt, replayed)
+        wrong = self.faults(attempt, expected)
+        if conflicts:
+            wrong |= self.faults(attempt, present, is_exact=False) - self.touched(self.steps(attempt))
+            if self.history[attempt.step].kind in OF_DATA:
+                # A command such as the deletion of a snapshot leaves later steps, such as a rollback, as they are.
+                wrong -= self.touched([self.history[index] for index in rejected]) - differing(present, result)
+        reasons = [
+            f"{key}: was {present.get(key)}, is {result.get(key)}, should be {expected.get(key)}"
+            for key in sorted(wrong)
+        ]
+        reasons += self.reused_names(attempt, result)
+        if reasons:
+            return Verdict.WRONG, conflicts + reasons
+        if success == Verdict.RIGHT:
+            self.excused_facts |= differing(replayed, result)
+            self.excused_steps |= rejected.keys()
+        return success, conflicts
+
+    def judge_refusal(self, attempt: Attempt, replayed: Facts) -> tuple[Verdict, list[str]]:
+        expected, present = self.expected(attempt, replayed), self.cluster.facts(attempt.before)
+        missed = sorted(self.faults(attempt, expected))
+        reused = self.reused_names(attempt, expected)
+        if missed and reused:
+            return Verdict.REUSED, reused
+        reasons = [f"{key}: is {present.get(key)}, could be {expected.get(key)}" for key in missed]
+        return Verdict.POSSIBLE if missed else Verdict.NO_EFFECT, reasons
+
+    def steps(self, attempt: Attempt) -> list[Done]:
+        return [self.history[index] for index in (attempt.undone ^ attempt.undone_before) | {attempt.step}]
+
+    def touched(self, steps: list[Done]) -> set[str]:
+        """The facts that some steps had changed."""
+        facts = self.cluster.facts
+        return set().union(*(differing(facts(done.before), facts(done.after)) for done in steps))
+
+    def expected(self, attempt: Attempt, replayed: Facts) -> Facts:
+        """The replay, with the present values of later copies and of what earlier undos have left."""
+        present, result = self.cluster.facts(attempt.before), self.cluster.facts(attempt.after)
+        later = range(attempt.step + 1, len(self.history))
+        copies = [self.history[i].step.copy for i in later if self.history[i].step.copy and i not in attempt.undone]
+        kept = {
+            key
+            for key in differing(replayed, present)
+            if any(is_below(key, copy) for copy in copies)
+            or (key in self.excused_facts and result.get(key) == present.get(key))
+        }
+        if kept:
+            kept -= self.touched(self.steps(attempt))
+        return {key: value for key, value in replayed.items() if key not in kept} | {
+            key: present[key] for key in kept & present.keys()
+        }
+
+    def faults(self, attempt: Attempt, expected: Facts, is_exact: bool = True) -> set[str]:
+        """The facts of the result that are not as expected, without those that the manual allows."""
+        present, result = self.cluster.facts(attempt.before), self.cluster.facts(attempt.after)
+        has_note = "Note" in attempt.output
+        is_last = is_exact and attempt.step == len(self.history) - 1
+        overwritten = [done.step.overwrites for done in self.steps(attempt) if done.step.overwrites]
+
+        def is_allowed(key: str) -> bool:
+            if key.startswith("~") and not is_last:
+                return True
+            if (
+                has_note
+                and any(is_below(key, guest) for guest in overwritten)
+                and re.search("/(scsi|unused|snapshot)", key)
+            ):
+                return True
+            disk = re.fullmatch(r"(.*/)unused/(\w+):\[.*\]", key)
+            if not disk:
+                return has_note and "[gone]" in result.get(key, "")
+            gone = f"{disk[2]}:[gone]"
+            was_gone = any(name.startswith(disk[1]) and gone in name + value for name, value in present.items())
+            is_gone = f"{disk[1]}unused/{gone}" in result
+            return key in result or (was_gone and is_gone) or (has_note and any("[gone]" in it for it in result))
+
+        return {key for key in differing(expected, result) if not is_allowed(key)}
+
+    def replaced(self, attempt: Attempt) -> set[str]:
+        """The objects that later steps have removed and created again."""
+        ended: set[str] = set()
+        begun: set[str] = set()
+        passing: set[str] = set()  # they did not exist at the undone step
+        for index in sorted(set(range(attempt.step + 1, len(self.history))) - attempt.undone):
+            step = self.history[index].step
+            if step.begins:
+                (begun if step.begins in ended else passing).add(step.begins)
+            if step.ends and step.ends not in passing:
+                ended.add(step.ends)
+                begun.discard(step.ends)
+        return begun
+
+    def reused_names(self, attempt: Attempt, result: Facts) -> list[str]:
+        """A replay goes by names, so it cannot see that the result alters or names a successor."""
+        present = self.cluster.facts(attempt.before)
+        return [
+            path + " is another object now"
+            for path in sorted(self.replaced(attempt))
+            if mentions(path, result) > mentions(path, present)
+            or any(is_below(key, path) and not key.startswith("~") for key in differing(present, result))
+        ]
