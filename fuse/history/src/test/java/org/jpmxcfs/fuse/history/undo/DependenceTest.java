@@ -147,6 +147,7 @@ class DependenceTest {
                     GUEST | name: web~tags: web | name: db | user.cfg | pool:web::::
                     GUEST | net0: e1000,tag=7 | cores: 1 | user.cfg | pool:tag::::
                     user.cfg | '' | pool:ops:::: | user.cfg | pool:ops::::~group:ops:::
+                    GUEST | bios: ovmf | cores: 1 | user.cfg | role:OVMF:VM.Audit:
                     user.cfg | '' | pool:ben:::: | user.cfg | user:ben@pve:1:0::::::~pool:ben::::
                     user.cfg | user:ben@pve:0:0:::::: | user:ben@pve:1:0:::::: \
                         | user.cfg | user:ben@pve:1:0::::::~acl:1:/:ben@pve:PVEAuditor:

@@ -22,7 +22,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
  *
  * @param user the object whose id or setting has the word
  * @param setting empty if the word is part of the id, as a user is in that of a permission
- * @param name in lower case
+ * @param name in lower case for a firewall, which ignores case
  */
 public record NameUse(ObjectKey user, String setting, String name, boolean isAdded) {
     private static final Set<String> FREE_TEXT =
@@ -88,8 +88,9 @@ public record NameUse(ObjectKey user, String setting, String name, boolean isAdd
 
     /** The words by which others refer to one of {@link #ofNamedObjects}. */
     public static List<String> namesOf(ObjectKey key) {
-        String whole = key.kind().isFirewall() ? key.section() : key.name();
-        String id = whole.substring(whole.lastIndexOf(' ') + 1).toLowerCase(Locale.ROOT);
+        String whole =
+                key.kind().isFirewall() ? key.section().toLowerCase(Locale.ROOT) : key.name();
+        String id = whole.substring(whole.lastIndexOf(' ') + 1);
         return switch (key.kind()) {
             case CLUSTER_FIREWALL -> List.of(id, "dc/" + id);
             case GUEST_FIREWALL -> List.of(id, "guest/" + id);
@@ -130,7 +131,7 @@ public record NameUse(ObjectKey user, String setting, String name, boolean isAdd
             return words;
         }
         addWords(key.name(), words);
-        words.remove(key.name().toLowerCase(Locale.ROOT));
+        words.remove(key.name());
         words.removeIf(NameUse::isNumber);
         key.guest().ifPresent(id -> words.add(Long.toString(id)));
         if (key.kind() == ObjectKind.SUBNET) {
@@ -146,7 +147,9 @@ public record NameUse(ObjectKey user, String setting, String name, boolean isAdd
             return words;
         }
         for (String item : items) {
-            addWords(kind.isFirewall() ? item.split("#", 2)[0] : item, words);
+            addWords(
+                    kind.isFirewall() ? item.split("#", 2)[0].toLowerCase(Locale.ROOT) : item,
+                    words);
         }
         if (kind == ObjectKind.PERMISSION) {
             addWords(setting, words); // the role
@@ -163,7 +166,7 @@ public record NameUse(ObjectKey user, String setting, String name, boolean isAdd
     }
 
     private static void addWords(String text, Set<String> words) {
-        Matcher word = WORD.matcher(text.toLowerCase(Locale.ROOT));
+        Matcher word = WORD.matcher(text);
         while (word.find()) {
             Matcher scoped = SCOPED.matcher(word.group());
             if (word.group().endsWith("=") || !scoped.matches()) {
