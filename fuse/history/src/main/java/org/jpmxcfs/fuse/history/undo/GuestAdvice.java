@@ -57,12 +57,13 @@ final class GuestAdvice {
                     path().node(),
                     "%s %s %d".formatted(path().type().command(), verb, path().id())
                             + arguments.stream()
-                                    .map(word -> " " + quoted(word))
+                                    .map(word -> " " + escaped(word))
                                     .collect(Collectors.joining()));
         }
 
-        private static String quoted(String word) {
-            return word.matches("[\\w@+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        /** Without quotes, because the message puts the command between them. */
+        private static String escaped(String word) {
+            return word.replaceAll("[^\\w@+=:,./-]", "\\\\$0");
         }
     }
 
@@ -259,7 +260,7 @@ final class GuestAdvice {
             return without("Proxmox moves no disk within a storage");
         }
         boolean needsStop = !guest.isVm() || slot.startsWith("tpmstate");
-        return move(guest, arguments, needsStop, "moves it back");
+        return move(guest, arguments, needsStop, List.of(), "moves it back");
     }
 
     private static String format(Disk disk) {
@@ -289,7 +290,21 @@ final class GuestAdvice {
                         event.source().name(),
                         target.isVm() ? "--target-disk" : "--target-volume",
                         slot);
-        return move(target, arguments, disk.isAttached(), "gives it back");
+        return move(target, arguments, disk.isAttached(), bootAgain(source, slot), "gives it back");
+    }
+
+    /** Proxmox takes a disk that leaves a VM out of its boot order, and does not put it back. */
+    private static List<UndoReport.Command> bootAgain(Guest guest, String slot) {
+        Optional<String> present = guest.settings.get(GuestSettings.BOOT);
+        return guest.changed.objects().stream()
+                .filter(section -> section.key().equals(guest.settings.key()))
+                .flatMap(section -> section.setting(GuestSettings.BOOT).stream())
+                .filter(
+                        boot ->
+                                boot.after().equals(present)
+                                        && GuestSettings.bootOrder(boot.before()).contains(slot))
+                .map(boot -> guest.command("set", List.of("--boot", boot.before().orElseThrow())))
+                .toList();
     }
 
     /** The configuration of a guest in the whole change, of which the user may have named part. */
@@ -303,22 +318,24 @@ final class GuestAdvice {
     }
 
     private RefusedException move(
-            Guest guest, List<String> arguments, boolean needsStop, String effect)
+            Guest guest,
+            List<String> arguments,
+            boolean needsStop,
+            List<UndoReport.Command> afterwards,
+            String effect)
             throws IOException {
-        UndoReport.Command move =
-                guest.command(guest.isVm() ? "disk move" : "move-volume", arguments);
+        List<UndoReport.Command> commands = new ArrayList<>(afterwards);
+        commands.add(0, guest.command(guest.isVm() ? "disk move" : "move-volume", arguments));
         Optional<Boolean> isRunning =
                 needsStop
                         ? context.target().api().flatMap(api -> api.isRunning(guest.path()))
                         : Optional.of(false);
         if (isRunning.orElse(false)) {
-            UndoReport.Command stop = guest.command("shutdown", List.of());
-            return advice(guest, List.of(stop, move, guest.command("start", List.of())), effect);
+            commands.add(0, guest.command("shutdown", List.of()));
+            commands.add(guest.command("start", List.of()));
         }
         return advice(
-                guest,
-                List.of(move),
-                isRunning.isEmpty() ? effect + " while it is stopped" : effect);
+                guest, commands, isRunning.isEmpty() ? effect + " while it is stopped" : effect);
     }
 
     private Disk attached(Guest guest, Disk then) throws IOException {

@@ -138,14 +138,14 @@ class GuestAdviceTest {
 
     @Test
     void shouldStopAGuestToGiveADiskBackAndNotGiveALaterOne() throws IOException {
-        task("qmconfig", BARE + ON_THIN);
+        task("qmconfig", BARE + ON_THIN + "boot: order=scsi0;net0\n");
         String given = BARE + "scsi2: thin:vm-104-disk-0\n";
         long change =
                 bench.task(
                         "anna@pve",
                         "qmmove 103-scsi0>104-scsi2",
                         files -> {
-                            files.replace(VM, Names.toBytes(BARE));
+                            files.replace(VM, Names.toBytes(BARE + "boot: order=net0\n"));
                             files.replace(OTHER, Names.toBytes(given));
                         });
         bench.answerByApi("{\"status\":\"running\"}");
@@ -154,6 +154,7 @@ class GuestAdviceTest {
                 List.of(
                         "a: qm shutdown 104",
                         "a: qm disk move 104 scsi2 --target-vmid 103 --target-disk scsi0",
+                        "a: qm set 103 --boot order=scsi0\\;net0",
                         "a: qm start 104"),
                 commands(change));
         bench.save(OTHER, BARE);

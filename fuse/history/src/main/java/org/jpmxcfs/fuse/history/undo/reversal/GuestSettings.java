@@ -29,7 +29,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
 public record GuestSettings(ObjectKey key, ObjectFile file) {
     public static final String LOCK = "lock";
 
-    static final String BOOT = "boot";
+    public static final String BOOT = "boot";
     static final String PROTECTION = "protection";
 
     /** Lists the settings whose removal is pending; a leading '!' forces it. */
@@ -68,7 +68,7 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     }
 
     /** The devices in a value of {@code boot}; none in its legacy form, such as {@code cdn}. */
-    static List<String> bootOrder(Optional<String> boot) {
+    public static List<String> bootOrder(Optional<String> boot) {
         return SectionFile.items(PropertyString.options(boot.orElse("")).getOrDefault("order", ""));
     }
 
