@@ -29,9 +29,6 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * of the guest. An instance serves one command: it keeps what it has learned. One thread.
  */
 public final class ProxmoxApi {
-    /** What precedes Proxmox's own words in the message of a rejection. */
-    public static final String REFUSES = "Proxmox refuses: ";
-
     private static final Path MOUNT_POINT = Path.of("/etc/pve");
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -199,7 +196,7 @@ public final class ProxmoxApi {
         ProgramRun run = ProgramRun.of(command(arguments));
         List<String> lines = Names.toText(run.text()).lines().toList();
         if (run.status() != 0) {
-            throw new UserException(REFUSES + Printable.line(reason(lines)));
+            throw new UserException("Proxmox refuses: " + Printable.line(reason(lines)));
         }
         return lines;
     }

@@ -189,15 +189,14 @@ final class ClusterUpdate implements ApiUpdate {
     }
 
     /**
-     * Only the status 400 judges values. The check of parameters concerns the changed objects; any
-     * other may have found a conflict with a later edit of the file.
+     * Only the status 400 judges values; under a lock, Proxmox puts its own words before it. The
+     * check of parameters concerns the changed objects; any other may have found a conflict with a
+     * later edit of the file.
      */
     @Override
     public boolean isBeyondApi(String rejection, Optional<byte[]> earlier) {
         Optional<ObjectFile> then = ObjectFile.read(path, earlier);
-        if (then.isEmpty()
-                || !changesOnlyFile()
-                || !rejection.startsWith(ProxmoxApi.REFUSES + "400 ")) {
+        if (then.isEmpty() || !changesOnlyFile() || !rejection.contains(": 400 ")) {
             return false;
         }
         List<ObjectKey> merged =

@@ -175,7 +175,7 @@ class PlanWriterTest {
         "400 Parameter verification failed., vzdump: j~\tschedule daily~\tvmid 103~~vzdump: k~, true",
         "400 Parameter verification failed., vzdump: j~\tschedule weekly~\tvmid 103~, false",
         "400 Parameter verification failed., , false",
-        "400 Job is invalid., vzdump: j~\tschedule daily~\tvmid 103~, true",
+        "create job failed: 400 Job is invalid., vzdump: j~\tschedule daily~\tvmid 103~, true",
         "400 Job is invalid., vzdump: j~\tschedule daily~\tvmid 103~~vzdump: k~, false",
         "got lock request timeout, vzdump: j~\tschedule daily~\tvmid 103~, false"
     })
