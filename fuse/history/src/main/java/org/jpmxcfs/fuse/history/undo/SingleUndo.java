@@ -147,8 +147,9 @@ final class SingleUndo {
         reason += isOne ? "" : "; the changes %s depend on it".formatted(labels());
         List<String> remedies = new ArrayList<>();
         if (cascade.isPresent()) {
-            if (canUndoAlone(dependents.get(dependents.firstKey()))) {
-                remedies.add(isOne ? "undo that one first" : "undo them first, in this order");
+            Change newest = dependents.get(dependents.firstKey());
+            if (canUndoAlone(newest)) {
+                remedies.add(isOne ? "undo that one first" : "begin with " + newest.head().label());
             }
             remedies.add(
                     "'%s' takes back %s".formatted(command(cascade.get()), isOne ? "both" : "all"));

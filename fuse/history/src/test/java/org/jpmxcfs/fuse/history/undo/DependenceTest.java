@@ -178,7 +178,9 @@ class DependenceTest {
         save(GUEST, "cores: 2~net0: e1000,bridge=lan");
 
         assertContains(
-                "'jpmxcfs undo %s --cascade'".formatted(bench.label(zone)), bench.refusal(zone));
+                "begin with %s, or 'jpmxcfs undo %s --cascade'"
+                        .formatted(bench.label(card), bench.label(zone)),
+                bench.refusal(zone));
         cascade(zone, card, vnet);
 
         assertEquals("cores: 2\n", bench.text(GUEST));
