@@ -217,7 +217,9 @@ final class LaterChanges {
         return standing;
     }
 
-    /** Whether a change sets all settings of an object: a rollback, creation or removal. */
+    /**
+     * Whether a change sets all settings of an object: a rollback, restore, creation or removal.
+     */
     private static boolean decidesAll(Later later, ObjectKey key) {
         boolean comesOrGoes =
                 later.file.objects().stream()
@@ -225,13 +227,16 @@ final class LaterChanges {
                                 object ->
                                         object.key().equals(key)
                                                 && object.effect() != ObjectChange.Effect.CHANGED);
-        return isRollback(later) || (comesOrGoes && !key.kind().isGuest());
+        return replacesGuest(later) || (comesOrGoes && !key.kind().isGuest());
     }
 
-    /** A rollback chooses all settings of its snapshot, also those that stay the same. */
-    private static boolean isRollback(Later later) {
+    /** A rollback or restore chooses all settings of its source, also those that stay the same. */
+    private static boolean replacesGuest(Later later) {
         return later.change().objects().stream()
-                .anyMatch(object -> object.has(Event.RolledBack.class));
+                .anyMatch(
+                        object ->
+                                object.has(Event.RolledBack.class)
+                                        || object.has(Event.Restored.class));
     }
 
     private static boolean touches(ChangedFile file, ObjectKey key, Optional<String> setting) {

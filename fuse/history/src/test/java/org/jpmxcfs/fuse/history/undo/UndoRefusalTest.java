@@ -54,6 +54,15 @@ class UndoRefusalTest {
     }
 
     @Test
+    void shouldKeepAValueThatALaterRestoreHasChosenAgain() throws IOException {
+        bench.save(GUEST, "cores: 1\nmemory: 512\n");
+        long edited = bench.save(GUEST, "cores: 1\nmemory: 768\n");
+        task("qmrestore 103", "cores: 2\nmemory: 768\n");
+
+        assertContains("memory of vm 103 was set again", bench.refusal(edited));
+    }
+
+    @Test
     void shouldJudgeAllGuestsOfALargeChange() throws IOException {
         long start = bench.save(GUEST, "scsi0: " + DISK + ",size=1G\n");
         long large =
