@@ -164,7 +164,7 @@ class Cluster:
         for index in rest:
             step = history[index].step
             try:
-                require(not any(path in step.text for path in absent), "its object was not created")
+                require(not any(path in step.text or path == step.ends for path in absent), "it was not created")
                 self.perform(step)
             except Rejected as why:
                 rejected[index] = str(why)

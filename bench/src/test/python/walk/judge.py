@@ -10,7 +10,7 @@ import re
 from api import FW, id_of
 from cluster import Cluster, Done
 from facts import Facts, differing
-from undoing import Attempt
+from undoing import OF_DATA, Attempt
 
 
 class Verdict(enum.Enum):
@@ -23,18 +23,6 @@ class Verdict(enum.Enum):
     POSSIBLE = "refused, possible"  # the replay has a result, so the refusal may be needless
     WRONG = "WRONG"  # a success with another result, or advice that fails
     HALF = "HALF"  # a failure that has changed something
-
-
-OF_DATA = {
-    "snapshot create",
-    "snapshot delete",
-    "vm_disk resize",
-    "vm_disk move",
-    "vm_disk reassign",
-    "vm_disk destroy",
-    "migration migrate",
-    "sdn apply",
-}
 
 
 def mentions(path: str, facts: Facts) -> int:

@@ -11,6 +11,17 @@ from api import NODES, Json
 from cluster import STEP_COUNT, Cluster, Done, now_millis
 from state import State
 
+# Only a command of Proxmox takes these back.
+OF_DATA = {
+    "snapshot create",
+    "snapshot delete",
+    "vm_disk resize",
+    "vm_disk move",
+    "vm_disk reassign",
+    "vm_disk destroy",
+    "migration migrate",
+    "sdn apply",
+}
 PROXMOX_COMMAND = re.compile(
     r"'((?:qm|pct) (?:migrate|delsnapshot|disk|move-volume|set|shutdown) [^']*)'(?: on (node\d))?"
 )
@@ -76,7 +87,7 @@ class Undoing:
         command, cascade, other = (form.search(refusal) for form in (PROXMOX_COMMAND, CASCADE, FIRST_OTHER))
         if command:
             has_worked = self.run("ssh", f"root@{command[2] or NODES[0]}", command[1]).returncode == 0
-            only_prepares = re.fullmatch(r"\w+ shutdown \d+", command[1])
+            only_prepares = self.history[step].kind not in OF_DATA
             self.conclude(step, True, has_worked and (not only_prepares or self.undo(name)))
         elif other and (not cascade or chooser.random() < 0.3):
             self.conclude(step, True, self.undo(other[1]) and self.undo(name))
