@@ -120,8 +120,8 @@ class DescriptionTest {
                 parse(client.send("POST", "/api/v1/undo", change + ",\"force\":true}").body());
 
         assertEquals(409, refused.statusCode());
-        assertTrue(refused.body().contains("jobs.cfg"), refused.body());
-        assertEquals(1, forced.get("findings").size(), forced::toString);
+        assertTrue(refused.body().contains("job j uses storage a"), refused.body());
+        assertTrue(forced.get("findings").toString().contains("jobs.cfg"), forced::toString);
         assertTrue(node.files().read("storage.cfg").isEmpty());
     }
 
