@@ -115,7 +115,9 @@ public final class GuestReversal {
         }
         // Applying a pending change alters only the active value. A snapshot or a backup that
         // has the pending value only looks like that.
-        boolean mayHaveApplied = isUndo && !volumes.hasReplacedData();
+        // Beside an edit, it is a side effect, and the value stays that of whoever chose it.
+        boolean mayHaveApplied =
+                isUndo && !volumes.hasReplacedData() && !before.get().isEditedIn(after.get());
         GuestSettings earlier =
                 mayHaveApplied ? before.get().withoutAppliedIn(after.get()) : before.get();
         ObjectFile result = edited(earlier, after.get(), present.get());

@@ -151,6 +151,14 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
         return result;
     }
 
+    /** Whether a later version has a choice that is more than the effect of pending changes. */
+    boolean isEditedIn(GuestSettings later) {
+        return changesTo(later).stream()
+                .map(SettingChange::name)
+                .filter(setting -> !Disk.isUnused(setting) && !setting.equals("meta"))
+                .anyMatch(setting -> !isPending(setting) || !isApplied(setting, later));
+    }
+
     private boolean isApplied(String setting, GuestSettings later) {
         Optional<String> result = later.active(setting);
         return !result.equals(active(setting))

@@ -40,7 +40,7 @@ class GuestReversalTest {
                 "a template that was unmarked; cores: 1|template: 1|; cores: 1|; cores: 1|template: 1|; ''",
                 "an applied value; memory: 512||[PENDING]|memory: 64|; memory: 64|; memory: 512|; ''",
                 "a value over a pending one; name: a||[PENDING]|cores: 1|; cores: 3|name: a|; cores: 1|name: a|; ''",
-                "one beside an edit; cores: 1|name: a||[PENDING]|cores: 3|; cores: 3|name: b|; cores: 1|name: a|; ''",
+                "one beside an edit; cores: 1|name: a||[PENDING]|cores: 3|; cores: 3|name: b|; cores: 3|name: a|; ''",
                 "an applied detachment; cores: 1|scsi0: $A||[PENDING]|delete: scsi0|; cores: 1|unused0: $A|; cores: 1|scsi0: $A|; ''",
                 "an applied request for a volume; cores: 1||[PENDING]|scsi0: nas:8|; cores: 1|scsi0: $A|; cores: 1|unused0: $A|; ''",
                 "a pending exchange; scsi0: $A|unused0: $B|; scsi0: $A||[PENDING]|scsi0: $B|; scsi0: $A|unused0: $B|; ''",
