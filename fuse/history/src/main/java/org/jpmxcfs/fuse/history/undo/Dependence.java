@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -84,6 +85,7 @@ final class Dependence {
         }
         for (ObjectChange edit : named) {
             checkUsers(edit);
+            checkLostPermissions(edit);
         }
         conclude();
     }
@@ -166,12 +168,27 @@ final class Dependence {
                 Usage usage = usages.get(i);
                 // Permissions and memberships only need their objects to exist.
                 if ((isRemoved || !usage.path().equals(UserFile.PATH))
+                        && usage.use().isAdded()
                         && usage.use().mayMean(object)
                         && seen.add(usage.use())
                         && isStanding(usage)) {
                     String text = "%s uses %s".formatted(usage.use().user(), object);
                     obstacles.add(new Obstacle(text, List.of(usage.by()), true));
                 }
+            }
+        }
+    }
+
+    /** Any save of user.cfg drops the permissions that still name a removed role. */
+    private void checkLostPermissions(ObjectChange edit) throws IOException {
+        if (edit.effect() != Effect.ADDED || edit.key().kind() != ObjectKind.ROLE) {
+            return;
+        }
+        for (Usage usage :
+                context.names().usagesAfter(change.head(), edit.key().name(), takenBack)) {
+            if (!usage.use().isAdded() && usage.use().mayMean(edit.key()) && !isStanding(usage)) {
+                String text = "%s has lost %s".formatted(usage.use().user(), edit.key());
+                obstacles.add(new Obstacle(text, List.of(usage.by()), true));
             }
         }
     }

@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * For each name, the later changes that began to use it, and those that created or removed an
@@ -30,7 +31,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
  * change once, however many are taken back.
  */
 final class NameIndex {
-    /** A change that added a use of a name to a file. */
+    /** A change that added a use of a name to a file, or removed one from a permission. */
     record Usage(ChangeHead by, String path, NameUse use) {}
 
     /** The beginning or the end of an object's life. */
@@ -103,7 +104,7 @@ final class NameIndex {
         }
     }
 
-    /** The uses that were added after a change, oldest first. They may be gone again. */
+    /** Those after a change, oldest first. They may have been reversed since. */
     List<Usage> usagesAfter(ChangeHead undone, String name, Set<Long> takenBack)
             throws IOException {
         want(name);
@@ -181,7 +182,8 @@ final class NameIndex {
         for (ChangedFile file : change.files()) {
             file.objects().stream()
                     .flatMap(edit -> NameUse.in(edit).stream())
-                    .filter(use -> use.isAdded() && wanted.contains(use.name()))
+                    .filter(use -> use.isAdded() || use.user().kind() == ObjectKind.PERMISSION)
+                    .filter(use -> wanted.contains(use.name()))
                     .map(use -> new Usage(change.head(), file.path(), use))
                     .forEach(usage -> usages.add(usage.use.name(), usage.by, usage));
         }

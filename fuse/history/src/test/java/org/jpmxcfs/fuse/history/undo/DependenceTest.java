@@ -123,6 +123,19 @@ class DependenceTest {
     }
 
     @Test
+    void shouldNotBringBackARoleWithoutThePermissionThatALaterSaveHasDropped() throws IOException {
+        String permission = "acl:1:/vms:ben@pve:Ops:";
+        save(USERS, BEN + "role:Ops:VM.Audit:~" + permission);
+        long removed = save(USERS, BEN + permission);
+        long saved = save(USERS, BEN + "group:staff:::");
+
+        assertContains("has lost role Ops", bench.refusal(removed));
+        cascade(removed, saved);
+
+        assertContains(permission, bench.text(USERS));
+    }
+
+    @Test
     void shouldTellWhichOfTwoRemovedObjectsAnUndoHasBroughtBack() throws IOException {
         save(USERS, BEN + "group:ops:::~acl:1:/:@ops:Administrator:");
         long revoked = save(USERS, BEN + "group:ops:::");
