@@ -10,6 +10,7 @@ import re
 from api import FW, id_of
 from cluster import Cluster, Done
 from facts import Facts, differing
+from state import MARKS
 from undoing import OF_DATA, Attempt
 
 
@@ -136,6 +137,9 @@ class Judge:
         def is_allowed(key: str) -> bool:
             if key.startswith("~") and not is_last:
                 return True
+            active = re.match(r"~.*?/(\d+)/active", key)
+            if active and f"{MARKS}/{active[1]}.runs" not in attempt.after.running:
+                return True  # its next start applies what is pending
             if (
                 has_note
                 and any(is_below(key, guest) for guest in overwritten)
