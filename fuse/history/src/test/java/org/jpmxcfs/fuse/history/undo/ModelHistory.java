@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.undo.ModelAdministrator.Operation;
@@ -35,7 +35,7 @@ final class ModelHistory {
     }
 
     private final ModelCluster model = new ModelCluster();
-    private final SortedMap<Long, Step> steps = new TreeMap<>();
+    private final NavigableMap<Long, Step> steps = new TreeMap<>();
     private final StringBuilder story = new StringBuilder();
 
     void add(long number, Operation operation) {
@@ -63,7 +63,7 @@ final class ModelHistory {
      */
     Map<Fact, String> factsWithout(List<Long> omitted) {
         ModelCluster replay = new ModelCluster();
-        SortedMap<Long, Step> undone = new TreeMap<>(Comparator.reverseOrder());
+        NavigableMap<Long, Step> undone = new TreeMap<>(Comparator.reverseOrder());
         steps.forEach(
                 (number, step) -> {
                     if (omitted.contains(number)) {
