@@ -28,6 +28,12 @@ public record ChangeFilter(
             new ChangeFilter(
                     Optional.empty(), Optional.empty(), Optional.empty(), Selection.ALL.path());
 
+    /** The changes of some paths after an entry. */
+    public static ChangeFilter after(long index, Predicate<String> path) {
+        return new ChangeFilter(
+                Optional.of(Moment.after(index)), Optional.empty(), Optional.empty(), path);
+    }
+
     /**
      * The files below a directory that are shown unless all are asked for: those that hold
      * configuration. What was asked for by its own path is shown.

@@ -20,7 +20,6 @@ import org.jpmxcfs.fuse.history.undo.AdvisedException.Advice;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
@@ -366,11 +365,8 @@ final class GuestAdvice {
     /** Whether all versions since the change pass a test, and no backup has replaced the guest. */
     private boolean hasLasted(Guest guest, Predicate<GuestSettings> test) throws IOException {
         ChangeFilter since =
-                new ChangeFilter(
-                        Optional.of(Moment.after(guest.changed.indexAfter() - 1)),
-                        Optional.empty(),
-                        Optional.empty(),
-                        path -> GuestPath.parse(path) != null);
+                ChangeFilter.after(
+                        guest.changed.indexAfter() - 1, path -> GuestPath.parse(path) != null);
         List<Change> changes = changes(guest, since);
         context.versions().load(changes);
         for (Change change : changes) {
@@ -393,13 +389,7 @@ final class GuestAdvice {
 
     /** Oldest first, each with the guest's configuration alone. */
     private List<Change> changes(Guest guest, ChangeFilter filter) throws IOException {
-        ChangeQuery query =
-                new ChangeQuery(
-                        new Subject.OfGuest(guest.life),
-                        filter,
-                        Optional.empty(),
-                        Optional.empty(),
-                        true);
+        ChangeQuery query = ChangeQuery.includingQuiet(new Subject.OfGuest(guest.life), filter);
         List<Change> changes = new ArrayList<>();
         context.view().forEach(query, change -> changes.add(change.narrowed(guest::own)));
         return changes;

@@ -20,7 +20,6 @@ import org.jpmxcfs.fuse.history.undo.reversal.RuleOrder;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.KeyedItems;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -76,13 +75,8 @@ final class LaterChanges {
 
     /** Asks for all changes of a file after an entry. */
     private static ChangeQuery query(Subject subject, String path, long index) {
-        ChangeFilter since =
-                new ChangeFilter(
-                        Optional.of(Moment.after(index)),
-                        Optional.empty(),
-                        Optional.empty(),
-                        other -> isSameFile(other, path));
-        return new ChangeQuery(subject, since, Optional.empty(), Optional.empty(), true);
+        ChangeFilter since = ChangeFilter.after(index, other -> isSameFile(other, path));
+        return ChangeQuery.includingQuiet(subject, since);
     }
 
     private List<Subject> subjects(HistoryView view) throws IOException {

@@ -106,13 +106,7 @@ final class SelectionUndo {
     }
 
     private void select() throws IOException {
-        ChangeQuery query =
-                new ChangeQuery(
-                        Subject.OfPath.EVERYTHING,
-                        filter,
-                        Optional.empty(),
-                        Optional.empty(),
-                        true);
+        ChangeQuery query = ChangeQuery.includingQuiet(Subject.OfPath.EVERYTHING, filter);
         context.view()
                 .forEach(query, change -> change.head().undo().isPresent() || changes.add(change));
         HistoryView.Expander expander = context.view().expander(query);

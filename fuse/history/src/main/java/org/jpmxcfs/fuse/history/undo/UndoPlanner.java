@@ -74,8 +74,7 @@ public final class UndoPlanner {
                             Optional.of(Moment.after(last)),
                             Optional.empty(),
                             path -> true);
-            ChangeQuery query =
-                    new ChangeQuery(subject, only, Optional.empty(), Optional.empty(), true);
+            ChangeQuery query = ChangeQuery.includingQuiet(subject, only);
             for (Change found : view.newest(query, 1)) {
                 part = Optional.of(view.expander(query).expand(found));
             }

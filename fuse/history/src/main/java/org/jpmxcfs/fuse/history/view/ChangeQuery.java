@@ -26,6 +26,11 @@ public record ChangeQuery(
         return new ChangeQuery(subject, filter, Optional.empty(), Optional.empty(), false);
     }
 
+    /** The same with the changes that have no words, such as those of locks. */
+    public static ChangeQuery includingQuiet(Subject subject, ChangeFilter filter) {
+        return new ChangeQuery(subject, filter, Optional.empty(), Optional.empty(), true);
+    }
+
     boolean isBySetting() {
         return setting.isPresent() || search.isPresent();
     }

@@ -358,12 +358,8 @@ public final class HistoryView implements AutoCloseable {
             if (change.head().takeover().isEmpty()
                     && file.objects().stream().anyMatch(HistoryView::locksForTask)) {
                 ChangeQuery ofFile =
-                        new ChangeQuery(
-                                new Subject.OfPath(file.path()),
-                                ChangeFilter.ALL,
-                                Optional.empty(),
-                                Optional.empty(),
-                                true);
+                        ChangeQuery.includingQuiet(
+                                new Subject.OfPath(file.path()), ChangeFilter.ALL);
                 if (newest(ofFile, 1).stream()
                         .allMatch(last -> last.head().equals(change.head()))) {
                     return true;

@@ -8,9 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.jpmxcfs.fuse.history.ChangeFilter;
-import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
@@ -216,12 +214,7 @@ class GuestAdviceTest {
         migrate(104, "a", "b");
         migrate(103, "b", "c");
         migrate(104, "b", "a");
-        ChangeFilter since =
-                new ChangeFilter(
-                        Optional.of(Moment.after(start)),
-                        Optional.empty(),
-                        Optional.empty(),
-                        path -> true);
+        ChangeFilter since = ChangeFilter.after(start, path -> true);
 
         UndoReport report = UndoReport.preview(bench.plan(undo -> undo.ofAll(since)));
 

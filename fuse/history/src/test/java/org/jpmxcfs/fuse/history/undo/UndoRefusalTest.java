@@ -8,10 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,12 +74,7 @@ class UndoRefusalTest {
                             }
                             files.replace(GUEST, Names.toBytes("scsi0: " + DISK + ",size=2G\n"));
                         });
-        ChangeFilter since =
-                new ChangeFilter(
-                        Optional.of(Moment.after(start)),
-                        Optional.empty(),
-                        Optional.empty(),
-                        path -> true);
+        ChangeFilter since = ChangeFilter.after(start, path -> true);
 
         assertContains("a disk cannot shrink", bench.refusal(large));
         assertContains(
