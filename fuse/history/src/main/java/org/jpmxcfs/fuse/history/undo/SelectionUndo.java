@@ -82,10 +82,14 @@ final class SelectionUndo {
             if (stayingGuests.size() + stayingSecrets.size() > stayingCount) {
                 continue;
             }
-            if (!avoidedFindings.addAll(findingsToAvoid(draft))) {
+            Draft checked = new Draft(draft);
+            List<String> findings = findingsToAvoid(checked);
+            if (!avoidedFindings.addAll(findings)) {
                 statesLeft.forEach(draft::note);
                 withoutUser().ifPresent(draft::note);
-                return planOf(draft, newFindings.of(draft));
+                draft.adopt(checked);
+                return planOf(
+                        draft, context.options().isForced() ? newFindings.of(draft) : findings);
             }
         }
     }
@@ -217,7 +221,7 @@ final class SelectionUndo {
         List<String> findings =
                 avoidedFindings.isEmpty() || !trial.differsFrom(draft)
                         ? List.of()
-                        : findingsToAvoid(trial).stream()
+                        : findingsToAvoid(new Draft(trial)).stream() // discards its notes
                                 .filter(avoidedFindings::contains)
                                 .toList();
         if (findings.isEmpty()) {
@@ -243,7 +247,7 @@ final class SelectionUndo {
     private List<String> findingsToAvoid(Draft draft) throws IOException {
         return context.options().isForced()
                 ? CertificatePair.splitBy(draft).stream().map(CertificatePair::finding).toList()
-                : newFindings.of(new Draft(draft)); // without its notes
+                : newFindings.of(draft);
     }
 
     private void undoOrSkip(Change change, Draft draft) throws IOException {
