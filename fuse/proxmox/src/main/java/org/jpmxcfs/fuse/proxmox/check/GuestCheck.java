@@ -66,20 +66,10 @@ final class GuestCheck {
             String first =
                     disk.isAttached() ? slots.putIfAbsent(disk.volume(), disk.setting()) : null;
             if (first != null && !PropertyString.has(disk.value(), "shared", true)) {
-                FindingCode code = FindingCode.DUPLICATE_DISK;
                 String text =
                         "%s and %s have the same disk %s"
                                 .formatted(first, disk.setting(), Printable.name(disk.volume()));
-                faults.add(
-                        path,
-                        code,
-                        () ->
-                                new ConfigFault(
-                                        code,
-                                        Printable.path(path),
-                                        text,
-                                        guest.id() + " " + text,
-                                        ConfigFiles.file(path)));
+                add(guest, FindingCode.DUPLICATE_DISK, text, text, ConfigFiles.file(path));
             }
         }
     }
@@ -90,6 +80,22 @@ final class GuestCheck {
     }
 
     private void add(GuestFacts guest, FindingCode code, String storage, String reason) {
+        String text = "uses storage %s, %s".formatted(Printable.name(storage), reason);
+        add(
+                guest,
+                code,
+                text,
+                storage,
+                ConfigFiles.file(guest.path().toString()).or(STORAGES::equals));
+    }
+
+    /** The subject identifies the fault among those of its guest. */
+    private void add(
+            GuestFacts guest,
+            FindingCode code,
+            String text,
+            String subject,
+            Predicate<String> sources) {
         String path = guest.path().toString();
         faults.add(
                 path,
@@ -98,9 +104,9 @@ final class GuestCheck {
                         new ConfigFault(
                                 code,
                                 Printable.path(path),
-                                "uses storage %s, %s".formatted(Printable.name(storage), reason),
-                                guest.id() + " " + storage,
-                                ConfigFiles.file(path).or(STORAGES::equals)));
+                                text,
+                                guest.id() + " " + subject,
+                                sources));
     }
 
     private void notePossessions(GuestFacts guest) {
