@@ -47,8 +47,8 @@ final class SingleUndo {
             }
             try {
                 return cascade(refused);
-            } catch (RefusedException hindrance) {
-                throw refusal(dependents.isEmpty() ? "" : " with " + labels(), hindrance);
+            } catch (RefusedException cascadeRefused) {
+                throw refusal(dependents.isEmpty() ? "" : " with " + labels(), cascadeRefused);
             }
         } catch (RefusedException refused) {
             throw refusal("", refused);
@@ -139,7 +139,7 @@ final class SingleUndo {
         Optional<UndoPlan> cascade;
         try {
             cascade = Optional.of(cascade(refused));
-        } catch (RefusedException hindrance) {
+        } catch (RefusedException cascadeRefused) {
             cascade = Optional.empty();
         }
         boolean isOne = dependents.size() <= 1;
@@ -193,9 +193,9 @@ final class SingleUndo {
                                 ", ", "", dependents.size() > LISTED_MAX ? " and more" : ""));
     }
 
-    private RefusedException refusal(String company, RefusedException refused) {
+    private RefusedException refusal(String qualifier, RefusedException refused) {
         return refused.withReason(
                 "change %s cannot be undone%s: %s"
-                        .formatted(change.head().label(), company, refused.reason()));
+                        .formatted(change.head().label(), qualifier, refused.reason()));
     }
 }

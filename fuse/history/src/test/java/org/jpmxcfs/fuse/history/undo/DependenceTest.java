@@ -216,7 +216,7 @@ class DependenceTest {
     }
 
     @Test
-    void shouldSayWhatHindersACascadeAndForceOnlyThat() throws IOException {
+    void shouldSayWhatBlocksACascadeAndForceOnlyThat() throws IOException {
         save("storage.cfg", "");
         long created = save("storage.cfg", NAS);
         long added = save(GUEST, "cores: 1~" + DISK);
@@ -278,11 +278,11 @@ class DependenceTest {
     void shouldRefuseAFindingThatOnlyResemblesAnEarlierOne() throws IOException {
         save("nodes/a/qemu-server/104.conf", "net0: virtio=BC:24:11:00:00:01");
         save(GUEST, "net0: virtio=BC:24:11:00:00:01");
-        long mended = save(GUEST, "cores: 1");
+        long fixed = save(GUEST, "cores: 1");
         save("nodes/a/qemu-server/104.conf", "cores: 1");
         save("nodes/a/qemu-server/105.conf", "net0: virtio=BC:24:11:00:00:01");
 
-        assertContains("it would add a finding", bench.refusal(mended));
+        assertContains("it would add a finding", bench.refusal(fixed));
     }
 
     @ParameterizedTest(name = "{3}")

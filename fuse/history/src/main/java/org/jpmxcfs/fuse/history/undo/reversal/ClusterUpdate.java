@@ -105,8 +105,8 @@ final class ClusterUpdate implements ApiUpdate {
         if (change.effect() == Effect.ADDED
                 && (key.kind() == ObjectKind.JOB || key.kind() == ObjectKind.POOL)
                 && !key.name().matches("(.*/)?[A-Za-z][^/:]*")) {
-            return Optional
-                    .empty(); // Proxmox generates or keeps such ids, but does not accept them
+            // Proxmox generates or keeps such ids, but does not accept them.
+            return Optional.empty();
         }
         return switch (key.kind()) {
             case PERMISSION -> Optional.of(AccessRequests.ofPermission(change));
