@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.jpmxcfs.fuse.it.cluster.Cluster.patiently;
 import static org.jpmxcfs.fuse.it.cluster.Cluster.requireExisting;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -142,7 +143,9 @@ class ClusterIT {
             JsonNode recorded = recorded(member.name() + "-members");
 
             // when
-            Until.holds(member.name() + " shows all", () -> isWhole(member, recorded));
+            Until.holds(
+                    () -> "the members " + recorded + ", not " + shownMembers(member),
+                    () -> isWhole(member, recorded));
             JsonNode members = json(member.path(".members"));
 
             // then
@@ -409,6 +412,10 @@ class ClusterIT {
 
     private static boolean isWritable(Path file) throws IOException {
         return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OWNER_WRITE);
+    }
+
+    private static String shownMembers(Member at) {
+        return assertDoesNotThrow(() -> Files.readString(at.path(".members")));
     }
 
     /** Whether it shows quorum, and the same nodes with the same addresses as recorded. */
