@@ -7,8 +7,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaFieldAccess.AccessType;
@@ -20,7 +22,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -210,6 +215,36 @@ class ArchitectureTest {
                 .resideInAnyPackage(packages(rooms))
                 .because(reason)
                 .check(CLASSES);
+    }
+
+    @Test
+    void shouldLetOnlyTheseUseTheLegacyGrouping() {
+        assertEquals(
+                Set.of(
+                        "ChangeListing", // history --steps, and its released JSON
+                        "CompleteListing", // the files that the view leaves out
+                        "FastExport", // released commit ids
+                        "HistoryEndpoints", // the web UI's versions of a file
+                        "RedactionSearch", // contents, which the view masks
+                        "UndoPlanner", // the files that the view leaves out
+                        "WatchCommand"), // watch --steps, and its released JSON
+                usersOf(
+                        access -> isIn(access.getTargetOwner(), "fuse.history.legacy"),
+                        "fuse.history.legacy"),
+                "new code asks the view");
+    }
+
+    /** The top-level classes outside a package that make such an access. */
+    private static Set<String> usersOf(Predicate<JavaAccess<?>> isWanted, String home) {
+        return CLASSES.stream()
+                .filter(type -> !isIn(type, home))
+                .filter(type -> type.getAccessesFromSelf().stream().anyMatch(isWanted))
+                .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+                .collect(toCollection(TreeSet::new));
+    }
+
+    private static boolean isIn(JavaClass type, String home) {
+        return resideInAnyPackage(ROOT + home + "..").test(type);
     }
 
     /** The daemon has {@code fuse.proxmox} for its procedures, but must not run the checks. */

@@ -27,7 +27,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DatabaseImport;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SharedFiles;
-import org.jpmxcfs.fuse.history.RedactionSearch;
+import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;

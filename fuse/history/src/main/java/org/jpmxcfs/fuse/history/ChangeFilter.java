@@ -51,6 +51,11 @@ public record ChangeFilter(
                 : path -> !BackgroundPaths.isOfServices(path);
     }
 
+    /** Whether the view has a path: all but temporary files and those of services. */
+    public static boolean isInView(String path) {
+        return !AtomicWrites.isTemporary(path) && !BackgroundPaths.isAny(path);
+    }
+
     /** Whether a live change is of a temporary file, which appears once it is renamed. */
     public static boolean isUnfinished(PathChange change) {
         return change.target() == null

@@ -1,2 +1,2 @@
-/** Reads the journal as edits of files: filters, differences, comparisons and searches. */
+/** Reads the journal as edits of files: filters, differences and comparisons. */
 package org.jpmxcfs.fuse.history;

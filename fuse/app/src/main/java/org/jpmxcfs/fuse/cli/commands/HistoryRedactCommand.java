@@ -21,7 +21,7 @@ import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.RedactionSearch;
+import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;

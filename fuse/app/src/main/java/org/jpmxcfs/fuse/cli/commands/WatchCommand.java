@@ -27,16 +27,16 @@ import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.EditQueue;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.PathChangeJson;
 import org.jpmxcfs.fuse.history.PathGlob;
-import org.jpmxcfs.fuse.history.StepFollower;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.legacy.EditQueue;
+import org.jpmxcfs.fuse.history.legacy.StepFollower;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.view.CompleteListing;
-import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -124,7 +124,7 @@ public final class WatchCommand extends PrintingCommand {
                 followSteps(past, new EditQueue(isWanted, which.isBySteps(isForProgram)));
             } else {
                 Predicate<String> paths = path -> wanted == null || wanted.matches(path);
-                boolean withQuiet = which.isAll() || !HistoryView.covers(pattern.name());
+                boolean withQuiet = which.isAll() || !ChangeFilter.isInView(pattern.name());
                 EditQueue others =
                         new EditQueue(isWanted.and(CompleteListing::isOutsideView), false);
                 followChanges(

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.SequencedFiles;
-import org.jpmxcfs.fuse.history.EditGrouping;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
-import org.jpmxcfs.fuse.history.view.HistoryView;
-import org.jpmxcfs.fuse.history.view.RecentSaves;
+import org.jpmxcfs.fuse.history.legacy.EditGrouping;
+import org.jpmxcfs.fuse.history.legacy.RecentSaves;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
@@ -255,7 +255,7 @@ public final class FastExport {
 
     /** Whether the words of a change could name a file that is not exported. */
     private boolean isWithheld(String path) {
-        return isExcluded(path) && HistoryView.covers(path);
+        return isExcluded(path) && ChangeFilter.isInView(path);
     }
 
     private TreeTrailers trailers() {

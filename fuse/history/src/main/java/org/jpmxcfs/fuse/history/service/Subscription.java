@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.history.ChangeFilter;
-import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
@@ -35,8 +34,7 @@ public final class Subscription {
     /** The most changes of one batch, apart from those that were held. */
     public static final int BATCH_CHANGES_MAX = 250;
 
-    private static final long PAUSE_NANOS =
-            TimeUnit.MILLISECONDS.toNanos(EditGrouping.PAUSE_MILLIS_MAX);
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(HistoryView.PAUSE_SECONDS_MAX);
 
     /** The user of an API worker, or another node's author, follows within seconds, or never. */
     private static final long USER_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
-import org.jpmxcfs.fuse.history.EditSearch;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.legacy.EditSearch;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.CompleteListing;
@@ -116,7 +116,9 @@ public final class UndoPlanner {
         LiveHistory history = past.history(ProgressListener.NONE);
         return new EditSearch(history, path)
                 .with(number)
-                .filter(change -> change.takeover() == null && !HistoryView.covers(change.place()))
+                .filter(
+                        change ->
+                                change.takeover() == null && !ChangeFilter.isInView(change.place()))
                 .map(change -> CompleteListing.changeOf(change, history.nodes()));
     }
 

@@ -39,7 +39,7 @@ public record ChangeQuery(
     public boolean isAnsweredByView() {
         return isBySetting()
                 || subject instanceof Subject.OfGuest
-                || (!withQuiet && HistoryView.covers(subject.path()));
+                || (!withQuiet && ChangeFilter.isInView(subject.path()));
     }
 
     /** The words for a change that this query has found. */

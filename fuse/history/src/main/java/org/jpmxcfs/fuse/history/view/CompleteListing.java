@@ -9,17 +9,18 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jpmxcfs.fuse.history.StepListing;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.legacy.StepListing;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 
 /**
  * Lists the changes of the view together with those of the files that it does not {@linkplain
- * HistoryView#covers cover}, which are read from the journal.
+ * ChangeFilter#isInView cover}, which are read from the journal.
  */
 public final class CompleteListing {
     private static final int PAGE_CHANGES = 1 << 10;
@@ -37,7 +38,7 @@ public final class CompleteListing {
         this.view = view;
         this.query = query;
         this.nodes = history.nodes();
-        Predicate<String> isOther = query.filter().path().and(path -> !HistoryView.covers(path));
+        Predicate<String> isOther = query.filter().path().and(path -> !ChangeFilter.isInView(path));
         this.others =
                 new StepListing(
                         history,
@@ -122,7 +123,7 @@ public final class CompleteListing {
     /** Whether a step is of files that the view does not cover. */
     public static boolean isOutsideView(PathChange step) {
         return step.takeover() == null
-                && !HistoryView.covers(step.path())
-                && !HistoryView.covers(step.place());
+                && !ChangeFilter.isInView(step.path())
+                && !ChangeFilter.isInView(step.place());
     }
 }

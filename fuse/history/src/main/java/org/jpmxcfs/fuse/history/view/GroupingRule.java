@@ -4,7 +4,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 
@@ -107,7 +106,7 @@ enum GroupingRule {
         }
 
         boolean isSoon() {
-            return EditGrouping.isTogether(0, pauseSeconds * 1_000);
+            return pauseSeconds <= HistoryView.PAUSE_SECONDS_MAX;
         }
 
         boolean hasRequest() {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.history.EditGrouping;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
@@ -191,8 +190,8 @@ final class GuestRecorder {
         // An editor has just renamed the file, in order to create it again.
         if (!ended.isEmpty()
                 && ended.get(0).movedAwayMillis() != 0
-                && EditGrouping.isTogether(
-                        ended.get(0).movedAwayMillis(), change.seconds * 1_000)) {
+                && Math.abs(change.seconds * 1_000 - ended.get(0).movedAwayMillis())
+                        <= HistoryView.PAUSE_SECONDS_MAX * 1_000) {
             return Optional.of(ended.get(0).life());
         }
         Optional<UndoRange> undo = UndoRange.of(change.by);

@@ -31,8 +31,6 @@ import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.history.AtomicWrites;
-import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -42,6 +40,9 @@ import org.jpmxcfs.materializer.sqlite.StoreException;
  * opened, and stays as it is until it is closed. One thread.
  */
 public final class HistoryView implements AutoCloseable {
+    /** The longest pause between two steps of a change, unless a task or a request joins them. */
+    public static final long PAUSE_SECONDS_MAX = 2;
+
     private static final long STALLED_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
     /** Room for what is written between two checks of the free space. */
@@ -77,13 +78,6 @@ public final class HistoryView implements AutoCloseable {
         this.database = database;
         this.lastIndex = lastIndex;
         this.writer = writer;
-    }
-
-    /**
-     * Whether the view has the changes of a path: all but temporary files and those of services.
-     */
-    public static boolean covers(String path) {
-        return !AtomicWrites.isTemporary(path) && !BackgroundPaths.isAny(path);
     }
 
     /**

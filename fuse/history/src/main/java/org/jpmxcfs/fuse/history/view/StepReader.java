@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.past.ChangeName;
@@ -107,7 +108,7 @@ final class StepReader {
         Map<String, Found> before = new HashMap<>();
         List<String> paths = Replayer.pathsOf(entry, tree);
         for (String path : paths) {
-            if (HistoryView.covers(path)) {
+            if (ChangeFilter.isInView(path)) {
                 before.put(path, find(path));
             }
         }
@@ -187,7 +188,7 @@ final class StepReader {
         }
         Map<String, Found> after = new LinkedHashMap<>();
         for (String path : change.takeover().sizes().keySet()) {
-            if (HistoryView.covers(path)) {
+            if (ChangeFilter.isInView(path)) {
                 Found old = before.getOrDefault(path, Found.NOTHING);
                 Found now = find(path);
                 if (old.state() != PathState.DIRECTORY || now.state() != PathState.DIRECTORY) {

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history.view;
+package org.jpmxcfs.fuse.history.legacy;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -116,7 +117,7 @@ public final class RecentSaves {
                             .map(path -> takenOver(save, path))
                             .toList());
         }
-        boolean isMoved = save.target() != null && HistoryView.covers(save.path());
+        boolean isMoved = save.target() != null && ChangeFilter.isInView(save.path());
         String from = isMoved ? save.path() : save.place();
         List<Step> ofSource = removeSteps(save, from);
         List<Step> ofPlace = isMoved ? removeSteps(save, save.place()) : ofSource;

@@ -1,10 +1,11 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.legacy;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PathChange;
 

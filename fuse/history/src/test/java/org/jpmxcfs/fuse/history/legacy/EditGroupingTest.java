@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.legacy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.PathChange.Kind;

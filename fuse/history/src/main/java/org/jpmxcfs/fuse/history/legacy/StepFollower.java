@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.legacy;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.redaction;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +17,8 @@ import org.jpmxcfs.fuse.audit.Redaction;
 import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.TrialPaths;
+import org.jpmxcfs.fuse.history.EditContents;
+import org.jpmxcfs.fuse.history.legacy.EditGrouping;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.JournalReader;

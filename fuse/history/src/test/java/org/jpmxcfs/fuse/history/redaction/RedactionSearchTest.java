@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.redaction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.audit.Redaction;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.history.RedactionSearch.Found;
+import org.jpmxcfs.fuse.history.redaction.RedactionSearch.Found;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;

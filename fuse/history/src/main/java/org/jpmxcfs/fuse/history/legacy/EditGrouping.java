@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.legacy;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.legacy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

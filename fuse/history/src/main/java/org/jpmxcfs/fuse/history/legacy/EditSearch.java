@@ -1,9 +1,10 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.legacy;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.log.util.BinarySearch;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PathChange;
