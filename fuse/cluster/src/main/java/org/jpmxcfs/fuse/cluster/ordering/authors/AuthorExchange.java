@@ -2,12 +2,14 @@ package org.jpmxcfs.fuse.cluster.ordering.authors;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,6 +54,7 @@ public final class AuthorExchange implements AutoCloseable {
     private final AtomicBoolean isRefreshDue = new AtomicBoolean(true);
     private final AtomicLong roundCount = new AtomicLong();
     private final Map<Integer, byte[]> received = new HashMap<>(); // by the thread
+    private final Queue<LateAuthor> unstored = new ArrayDeque<>(); // by the thread
     private byte[] published; // null before the first report; by the thread
     private volatile ReportStore store; // null before the start
     private volatile boolean isClosing;
@@ -126,8 +129,9 @@ public final class AuthorExchange implements AutoCloseable {
             Map<String, byte[]> values = names.isEmpty() ? Map.of() : store.read(names);
             others.forEach((id, name) -> receive(id, name, values.getOrDefault(name, NO_REPORT)));
             publish(isRefresh ? values.getOrDefault(nodes.ownName(), NO_REPORT) : published);
-            for (LateAuthor late : ledger.takeAuthors()) {
-                journal.add(late);
+            unstored.addAll(ledger.takeAuthors());
+            for (; !unstored.isEmpty(); unstored.remove()) {
+                journal.add(unstored.element());
             }
         } catch (IOException e) {
             isRefreshDue.set(true);

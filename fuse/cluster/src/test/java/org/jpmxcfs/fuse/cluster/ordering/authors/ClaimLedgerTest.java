@@ -200,6 +200,32 @@ class ClaimLedgerTest {
         }
     }
 
+    @Test
+    void shouldStoreAnAuthorAfterTheJournalHasRefusedIt() throws Exception {
+        one.save(ALICE, "user.cfg", "a");
+        StatusEntries entries = new StatusEntries("node3", () -> 0);
+        entries.receive("node1", AuthorReport.KEY, one.report().encode());
+        List<Author> offered = new CopyOnWriteArrayList<>();
+        AuthorExchange.Sink failingOnce =
+                late -> {
+                    offered.add(late.by());
+                    if (offered.size() == 1) {
+                        throw new IOException("No space left on device");
+                    }
+                };
+
+        try (AuthorExchange exchange = new AuthorExchange(three.ledger, failingOnce)) {
+            exchange.start(new ReportStore.OfDaemon(entries));
+
+            Until.holds(
+                    "offered again",
+                    () -> {
+                        exchange.refresh();
+                        return offered.equals(List.of(ALICE, ALICE));
+                    });
+        }
+    }
+
     private static void awaitClaims(StatusEntries entries, int count) {
         Until.holds(
                 count + " claims",
