@@ -311,13 +311,14 @@
     const grid = {
       xtype: "grid",
       bufferedRenderer: false,
-      store: { fields: ["name", "value", "number", "changeName", "time", "user"], data: settings },
+      store: { fields: ["name", "value", "number", "changeName", "time", "user", "appliedBy"], data: settings },
       viewConfig: { enableTextSelection: true },
       columns: [
         textColumn("Setting", "name", { width: 140 }),
         textColumn(gettext("Value"), "value", { flex: 1 }),
         column(gettext("Time"), (line) => timeText(line.time), { width: 160 }),
         textColumn(gettext("User name"), "user", { width: 130 }),
+        textColumn("Applied by", "appliedBy", { width: 130, hidden: !settings.some((line) => line.appliedBy) }),
         column("Change", nameHtml, { width: 90 }),
       ],
     };

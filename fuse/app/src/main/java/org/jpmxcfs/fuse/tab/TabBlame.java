@@ -20,9 +20,17 @@ public record TabBlame(String source, List<Line> settings) {
     /**
      * A setting, or one line of it. The other fields are as in {@link TabChanges.Row}; they are 0
      * or empty if the value is older than the history or the guest.
+     *
+     * @param appliedBy the user who put a pending value into effect; empty for other values
      */
     public record Line(
-            String name, String value, long number, String changeName, long time, String user) {}
+            String name,
+            String value,
+            long number,
+            String changeName,
+            long time,
+            String user,
+            String appliedBy) {}
 
     static TabBlame of(String source, HistoryView view, GuestLife guest, AllowList allowed)
             throws IOException {
@@ -43,7 +51,8 @@ public record TabBlame(String source, List<Line> settings) {
                             head.map(ChangeHead::number).orElse(0L),
                             head.map(ChangeHead::label).orElse(""),
                             head.map(TabRows::seconds).orElse(0L),
-                            head.map(allowed::author).orElse("")));
+                            head.map(allowed::author).orElse(""),
+                            blame.appliedBy().map(allowed::author).orElse("")));
         }
         return new TabBlame(source, lines);
     }

@@ -97,7 +97,10 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                             one.setBy().map(HistoryOutput::time).orElse("-"),
                             one.setBy().map(ChangeHead::author).orElse("-"),
                             Printable.line(one.label(subject)),
-                            Printable.line(one.value())));
+                            Printable.line(one.value())
+                                    + one.appliedBy()
+                                            .map(head -> "  (applied by " + head.author() + ")")
+                                            .orElse("")));
         }
         table.print(out);
     }

@@ -110,6 +110,8 @@ record ViewEndpoints(ApiContext context) {
                             .put("label", blame.label(subject))
                             .put("internal", blame.isInternal());
             blame.setBy().ifPresent(head -> withAuthor(setting.withObjectProperty("change"), head));
+            blame.appliedBy()
+                    .ifPresent(head -> withAuthor(setting.withObjectProperty("appliedBy"), head));
             settings.add(setting);
         }
         return answer;

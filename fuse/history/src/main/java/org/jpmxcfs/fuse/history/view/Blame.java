@@ -22,8 +22,14 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  * @param value with its secret masked
  * @param setBy empty if the value is older than the history, or came with a version of its file
  *     that cannot be read
+ * @param appliedBy the later change that put it into effect, if it was pending
  */
-public record Blame(ObjectKey key, String setting, String value, Optional<ChangeHead> setBy) {
+public record Blame(
+        ObjectKey key,
+        String setting,
+        String value,
+        Optional<ChangeHead> setBy,
+        Optional<ChangeHead> appliedBy) {
     /** A row of the table {@code facts}, and the changes at its ends. */
     private record Fact(long value, long setBy, long openedBy, long closedBy) {}
 
@@ -64,7 +70,10 @@ public record Blame(ObjectKey key, String setting, String value, Optional<Change
         List<Blame> all = new ArrayList<>();
         database.visit(
                 """
-                SELECT o.kind, o.name, k.section, k.name, %s, f.set_by, f.object, f.key
+                SELECT o.kind, o.name, k.section, k.name, %s, f.set_by, f.object, f.key,
+                    (SELECT e.old_set_by FROM keys pending JOIN edits e ON e.key = pending.id
+                    WHERE k.section = '' AND pending.section = ?4 AND pending.name = k.name
+                    AND e.change = f.set_by AND e.object = f.object AND e.old = f.value AND e.new = 0)
                 FROM objects o CROSS JOIN facts f ON f.object = o.id
                 JOIN keys k ON k.id = f.key JOIN texts t ON t.id = f.value
                 WHERE %s AND f.since <= ?2 AND f.until > ?2 AND k.name != ?3 AND o.kind != 'file'
@@ -76,8 +85,15 @@ public record Blame(ObjectKey key, String setting, String value, Optional<Change
                     String setting = row.text(4);
                     ValueForm form = ValueForm.of(kind, setting);
                     if (!form.hasLines()) {
+                        boolean wasPending = row.text(9) != null;
+                        Optional<ChangeHead> writer = changes.head(row.number(6));
                         return all.add(
-                                new Blame(key, setting, row.text(5), changes.head(row.number(6))));
+                                new Blame(
+                                        key,
+                                        setting,
+                                        row.text(5),
+                                        wasPending ? changes.head(row.number(9)) : writer,
+                                        writer.filter(head -> wasPending)));
                     }
                     List<String> lines = form.items(row.text(5));
                     long[] setBy =
@@ -87,13 +103,20 @@ public record Blame(ObjectKey key, String setting, String value, Optional<Change
                         if (!heads.containsKey(setBy[i])) {
                             heads.put(setBy[i], changes.head(setBy[i]));
                         }
-                        all.add(new Blame(key, setting, lines.get(i), heads.get(setBy[i])));
+                        all.add(
+                                new Blame(
+                                        key,
+                                        setting,
+                                        lines.get(i),
+                                        heads.get(setBy[i]),
+                                        Optional.empty()));
                     }
                     return true;
                 },
                 which,
                 index,
-                ViewSchema.EXISTS);
+                ViewSchema.EXISTS,
+                ObjectKey.PENDING);
         return all;
     }
 

@@ -44,6 +44,7 @@ public final class ChangeJson {
         ObjectNode json =
                 of(blame.key()).put("setting", blame.setting()).put("value", blame.value());
         json.set("change", blame.setBy().map(ChangeJson::of).orElse(null));
+        blame.appliedBy().ifPresent(head -> json.set("appliedBy", of(head)));
         return json;
     }
 

@@ -389,6 +389,33 @@ class HistoryViewTest {
     }
 
     @Test
+    void shouldBlameWhoSetAPendingValueUnlessAnotherValueReplacesIt() throws IOException {
+        story.later(worker("ann@pve", "")).save(DB, CONFIG + "\n[PENDING]\ncores: 8\nmemory: 1\n");
+        story.later(story.task("bob@pve", "qmstart 103"))
+                .save(DB, CONFIG.replace("cores: 2", "cores: 8").replace("4096", "2"));
+
+        try (HistoryView view = story.view()) {
+            assertEquals(
+                    List.of("cores=8 ann@pve", "memory=2 bob@pve"),
+                    blame(view, "103").subList(1, 3));
+            assertEquals(
+                    List.of("cores bob@pve"),
+                    view.blame(new Subject.OfGuest(view.guests().withId(103).get(0))).stream()
+                            .flatMap(
+                                    one ->
+                                            one
+                                                    .appliedBy()
+                                                    .map(
+                                                            head ->
+                                                                    one.setting()
+                                                                            + " "
+                                                                            + head.author())
+                                                    .stream())
+                            .toList());
+        }
+    }
+
+    @Test
     void shouldBlameEachRuleOfAFirewall() throws IOException {
         story.later(worker("ann@pve", "")).edit("firewall/103.fw", "IN SSH", "IN DROP\nIN SSH");
         story.later(new Author(0, 0, 5, "bash"))
