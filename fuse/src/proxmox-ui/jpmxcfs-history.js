@@ -6,6 +6,7 @@
   const ITEM_ID = "jpmxcfs-history";
   const UNDONE_OF_OLDER_NODE = /is undone already/; // its refusal lacks the field "undone"
   const BUSY = 429; // with another request, or with its start
+  const VERSION_MARK = 2 ** 52; // above it, "older" says that another node continues the list
   const NOT_IMPLEMENTED = 501;
   const BUSY_TRIES = 15;
   const PAUSE_MILLIS = 400;
@@ -214,7 +215,8 @@
   }
 
   // The dialog also shows a refusal, because a part of the change may still be undone.
-  async function previewUndo(row, source, afterwards) {
+  async function previewUndo(row, afterwards) {
+    const { source } = row;
     const names = row.choices ?? []; // an older daemon offers none
     const chosen = new Set(names);
     let preview;
@@ -343,6 +345,7 @@
   // Fills one grid. Numbers of changes belong to one node's history, so later requests name that node.
   function listing(grid, path) {
     let source;
+    let newestSource; // of the first page, for what concerns the present
     let older = 0;
     let newestLoad = 0;
 
@@ -362,17 +365,24 @@
 
     function pageAfter(page, parameters, onRetry) {
       const position = page.older && { before: page.older, source: page.source };
-      return askHistory(path, { ...parameters, ...position }, onRetry);
+      const ask = (more) => askHistory(path, { ...parameters, ...more }, onRetry);
+      // The chosen node may have died since its last announcement.
+      const askOwnNode = (error) => ask({ source: Proxmox.NodeName }).catch(() => Promise.reject(error));
+      return position ? ask(position) : ask().catch(askOwnNode);
     }
 
     async function nextPage(before, onRetry) {
       const parameters = filters();
       let page = { source, older: before };
       let count = 0;
+      const changes = [];
       do {
         page = await pageAfter(page, parameters, onRetry);
-      } while (!page.changes.length && page.older && ++count < EMPTY_PAGES_MAX);
-      return { ...page, changes: page.changes.map((row) => ({ ...row, isFoundBySetting: !!parameters.setting })) };
+        newestSource = before || count ? newestSource : page.source;
+        const more = { source: page.source, isFoundBySetting: !!parameters.setting };
+        changes.push(...page.changes.map((row) => ({ ...row, ...more })));
+      } while ((!changes.length || page.older > VERSION_MARK) && page.older && ++count < EMPTY_PAGES_MAX);
+      return { ...page, changes };
     }
 
     // All rows of the filter or, after an error, none. Leaving the tab cancels it.
@@ -426,10 +436,10 @@
     return {
       reload,
       loadOlder: () => load(older),
-      undo: () => previewUndo(grid.getSelection()[0].data, source, reload).catch(report),
+      undo: () => previewUndo(grid.getSelection()[0].data, reload).catch(report),
       save: () => save().catch(report),
-      blame: () => showBlame(path, source).catch(report),
-      findings: () => showFindings(source).catch(report),
+      blame: () => showBlame(path, newestSource).catch(report),
+      findings: () => showFindings(newestSource).catch(report),
     };
   }
 

@@ -1,5 +1,5 @@
-# The daemon of jpmxcfs runs this each minute. It tells the cluster that this node has a history, and fails with one
-# line if Proxmox no longer shows the tab.
+# The daemon of jpmxcfs runs this each minute. It tells the cluster that this node has a history and which periods that
+# covers, and fails with one line if Proxmox no longer shows the tab.
 
 use strict;
 use warnings;
@@ -13,7 +13,8 @@ use Jpmxcfs::Daemon;
 
 my $SECONDS_MAX = 5;
 
-# The key lives in the memory of the cluster file system only.
+# The keys live in the memory of the cluster file system only. An older daemon gives no periods, which removes theirs.
+PVE::Cluster::broadcast_node_kv($Jpmxcfs::Daemon::PERIODS_KEY, $ARGV[0]);
 PVE::Cluster::broadcast_node_kv($Jpmxcfs::Daemon::STATUS_KEY, time);
 
 my $address = PVE::APIServer::Utils::read_proxy_config('pveproxy')->{LISTEN_IP} // '127.0.0.1';

@@ -22,6 +22,9 @@ our $DIRECTORY = '/run/jpmxcfs';
 # A node that has a history says so under this key of the cluster's status, with the time.
 our $STATUS_KEY = 'jpmxcfs-history';
 
+# The versions of the tree whose steps it has, as "covers AFTER-LAST@END ...". An orderly stop removes the key.
+our $PERIODS_KEY = 'jpmxcfs-periods';
+
 our $REFUSED = 409;
 
 my $SECONDS_MAX = 2;

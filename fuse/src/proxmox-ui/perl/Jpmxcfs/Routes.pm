@@ -10,6 +10,7 @@ use JSON::PP ();
 use List::Util qw(any first max);
 
 use PVE::Cluster;
+use PVE::INotify;
 use PVE::RESTHandler;
 use PVE::RPCEnvironment;
 
@@ -19,6 +20,9 @@ use base 'PVE::RESTHandler';
 
 # A daemon renews its key each minute.
 my $STALE_SECONDS = 180;
+
+# A value of 'older' above this names a version of the tree, at which another node continues the list.
+my $VERSION_MARK = 1 << 52;
 
 sub optional {
     my ($type, $description, %limits) = @_;
@@ -38,19 +42,52 @@ my %FILTERS = (
     limit => optional('integer', 'How many changes.', minimum => 1, maximum => 200, default => 50),
 );
 
-# The node that answers: the one that was named, else this one, else the first that has lately announced a history.
-sub source_node {
-    my (undef, undef, $parameters) = @_;
-    if (defined(my $named = $parameters->{source})) {
-        return (first { $_ eq $named } @{ PVE::Cluster::get_nodelist() })
-            // Jpmxcfs::Daemon::fail(400, 'the source is no node of this cluster');
-    }
-    return 'localhost' if Jpmxcfs::Daemon::is_here();
+# The nodes that have lately announced a history, by name.
+sub recording_nodes {
     my $members = PVE::Cluster::get_members() // {};
     my $times = PVE::Cluster::get_node_kv($Jpmxcfs::Daemon::STATUS_KEY);
     my @nodes = grep { $members->{$_} && $members->{$_}{online} && $times->{$_} =~ /\A\d+\z/ } sort keys %$times;
     my $newest = max(0, @$times{@nodes});
-    return (first { $times->{$_} > $newest - $STALE_SECONDS } @nodes) // 'localhost';
+    my $here = PVE::INotify::nodename();
+    return grep { $times->{$_} > $newest - $STALE_SECONDS && ($_ ne $here || Jpmxcfs::Daemon::is_here()) } @nodes;
+}
+
+# The periods of some nodes, each with its node, in the order of their starts.
+sub periods_of {
+    my (@nodes) = @_;
+    my $announced = PVE::Cluster::get_node_kv($Jpmxcfs::Daemon::PERIODS_KEY);
+    my @periods;
+    for my $node (grep { defined $announced->{$_} } @nodes) {
+        while ($announced->{$node} =~ / (\d{1,18})-(\d{1,19})@(\d{1,18})/g) {
+            push @periods, { node => $node, after => 0 + $1, last => 0 + $2, endMillis => 0 + $3 };
+        }
+    }
+    @periods = sort { $a->{after} <=> $b->{after} || $a->{node} cmp $b->{node} } @periods;
+    return @periods;
+}
+
+# Proxmox forwards a request only once.
+sub is_forwarded {
+    my $client = (PVE::RPCEnvironment::get()->get_client_ip() // '') =~ s/\A::ffff://r;
+    my $members = PVE::Cluster::get_members() // {};
+    return any { $_ ne PVE::INotify::nodename() && ($members->{$_}{ip} // '-') eq $client } keys %$members;
+}
+
+# The node that answers. Unless one is named, each node chooses the same: that whose period reaches furthest back from
+# the wanted version. An older daemon announces no periods, and answers for its own node.
+sub source_node {
+    my (undef, undef, $parameters) = @_;
+    my $version = ($parameters->{before} // 0) =~ /\A(\d+)\z/ ? $1 - $VERSION_MARK : -1;
+    if ($version < 0 && defined(my $named = $parameters->{source})) {
+        return (first { $_ eq $named } @{ PVE::Cluster::get_nodelist() })
+            // Jpmxcfs::Daemon::fail(400, 'the source is no node of this cluster');
+    }
+    my ($here, $is_here, @nodes) = (PVE::INotify::nodename(), !!Jpmxcfs::Daemon::is_here(), recording_nodes());
+    my $is_older = (any { $_ eq $here } @nodes) && !PVE::Cluster::get_node_kv($Jpmxcfs::Daemon::PERIODS_KEY)->{$here};
+    return 'localhost' if $is_here && ($is_older || is_forwarded());
+    $version = $VERSION_MARK if $version < 0;
+    my $period = first { $_->{after} < $version && $version <= $_->{last} } periods_of(@nodes);
+    return $period ? $period->{node} : $is_here ? 'localhost' : $nodes[0] // 'localhost';
 }
 
 # Without VM.Config.Options, Proxmox refuses the whole configuration of a container that has an environment.
@@ -127,7 +164,9 @@ sub changes {
         (map { ($_ => '' . ($parameters->{$_} // '')) } qw(node user setting)),
         (map { ($_ => 0 + ($parameters->{$_} // 0)) } qw(since until before limit)),
     );
-    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', user => $user, query => \%query });
+    my @others = grep { $_ ne PVE::INotify::nodename() } recording_nodes();
+    my @elsewhere = map { +{ %$_{qw(after last endMillis)} } } periods_of(@others);
+    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', user => $user, query => \%query, elsewhere => \@elsewhere });
 }
 
 sub add_route {

@@ -8,6 +8,8 @@ use warnings;
 
 our %ROUTES;
 our %ANNOUNCED;
+our %PERIODS;
+our $CLIENT;
 our @ROLE;
 our $PAGE = '<script src="/pve2/js/pvemanagerlib.js?ver=9"></script>';
 
@@ -19,10 +21,10 @@ sub PVE::Storage::APIVER { return 15 }
 sub PVE::Storage::Plugin::register { die "registered as a kind of storage\n" }
 sub PVE::INotify::nodename { return 'node1' }
 sub PVE::Cluster::get_nodelist { return [qw(node1 node2 node3)] }
-sub PVE::Cluster::get_members { return { node1 => { online => 1 }, node2 => { online => 1 }, node3 => {} } }
+sub PVE::Cluster::get_members { return { node1 => { online => 1 }, node2 => { online => 1, ip => '2' } } }
 sub PVE::Cluster::get_vmlist { return { ids => { 100 => {}, 101 => {} } } }
-sub PVE::Cluster::get_node_kv { return {%ANNOUNCED} }
-sub PVE::Cluster::broadcast_node_kv { return warn "announced $_[0]\n" }
+sub PVE::Cluster::get_node_kv { return { $_[0] =~ /periods/ ? %PERIODS : %ANNOUNCED } }
+sub PVE::Cluster::broadcast_node_kv { return defined $_[1] && warn "announced $_[0]\n" }
 sub PVE::Cluster::get_guest_config_properties { return ($_[1] // 200) == 200 ? { 200 => {} } : {} }
 sub PVE::APIServer::Utils::read_proxy_config { return {} }
 
@@ -41,6 +43,7 @@ sub PVE::RESTHandler::register_method {
 my @NAMED = qw(/ /storage/nas /storage/other /vms/101);
 my %GRANTED = ('/vms/100' => 'VM.Audit', '/storage/nas' => 'Datastore.Audit');
 sub PVE::RPCEnvironment::get { return bless {}, 'PVE::RPCEnvironment' }
+sub PVE::RPCEnvironment::get_client_ip { return $CLIENT }
 sub PVE::RPCEnvironment::get_user { return 'carol@pve' }
 sub PVE::RPCEnvironment::get_effective_permissions { return { map { ($_ => {}) } @NAMED } }
 sub PVE::RPCEnvironment::filter_groups { return {} }

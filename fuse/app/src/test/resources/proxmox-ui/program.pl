@@ -30,6 +30,8 @@ if ($action eq 'routes') {
     print PVE::Service::pveproxy::get_index()->content;
 } elsif ($action eq 'source') {
     %StandIns::ANNOUNCED = %parameters;
+    %StandIns::PERIODS = map { /^of_(.*)/ ? ($1 => "covers $parameters{$_}" =~ tr/+/ /r) : () } keys %parameters;
+    $StandIns::CLIENT = $parameters{client};
     print eval { $StandIns::ROUTES{changes}{proxyto_callback}->(undef, undef, \%parameters) } // $@;
 } else {
     %StandIns::ANNOUNCED = map { ($_ => 1) } grep { /^node\d$/ } keys %parameters;

@@ -44,7 +44,7 @@ final class HistoryServices {
     private final SequencedFiles files;
     private final HistoryService.Resident history;
     private final TreeCheck findings;
-    private final TabWatch tabWatch = new TabWatch(TabWatch.SCRIPT);
+    private final TabWatch tabWatch;
     private final Optional<BaselineMonitor> baseline;
     private final Optional<ChangeReporter> reporter;
     private final Optional<DailyMail> mail;
@@ -79,7 +79,7 @@ final class HistoryServices {
         web = options.webAddress().isEmpty() ? Optional.empty() : Optional.of(webUi());
 
         addHandlers(host);
-        addTabHandlers();
+        tabWatch = new TabWatch(TabWatch.SCRIPT, addTabHandlers()::periods);
     }
 
     private static Optional<String> given(String option) {
@@ -139,7 +139,7 @@ final class HistoryServices {
         handlers.answer(LinkRequests.Admit.class, this::admit);
     }
 
-    private void addTabHandlers() {
+    private HistoryTab addTabHandlers() {
         HistoryTab tab =
                 new HistoryTab(
                         settings.nodeName(),
@@ -148,9 +148,7 @@ final class HistoryServices {
                         this::isUpToDate,
                         this::missingAuthors,
                         HistoryTab.WORK_MAX);
-        handlers.answer(
-                TabRequests.ListChanges.class,
-                request -> tab.changes(request.user(), request.query()));
+        handlers.answer(TabRequests.ListChanges.class, tab::changes);
         handlers.answer(
                 TabRequests.ListBlame.class, request -> tab.blame(request.user(), request.guest()));
         handlers.answer(
@@ -162,6 +160,7 @@ final class HistoryServices {
                 TabRequests.ListFindings.class,
                 request ->
                         HistoryTab.findings(request.user(), () -> Findings.of(findings.faults())));
+        return tab;
     }
 
     /** An observer that has lost track may take a guest for the earlier one with its id. */

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
@@ -24,6 +25,7 @@ import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
@@ -55,6 +57,9 @@ public record HistoryTab(
     /** pvedaemon has given up by then. */
     public static final Duration WORK_MAX = Duration.ofSeconds(2);
 
+    /** Nobody waits for it, and a node that misses it is not asked for a minute. */
+    private static final Duration ANNOUNCEMENT_MAX = Duration.ofSeconds(20);
+
     private static final int BATCH_CHANGES = 50;
 
     /** So many changes before a batch are read, too, to find those that its edits reverse. */
@@ -62,9 +67,23 @@ public record HistoryTab(
 
     private static final int PAGE_ROWS_MAX = 500;
 
-    /** One page of the changes that a user may see. */
+    /** One page of the changes that a user may see, in this node's history alone. */
     public TabChanges changes(TabUser user, TabQuery query) throws IOException {
-        return read(reader -> page(reader.view(), user, query));
+        return changes(new TabRequests.ListChanges(user, query, List.of()));
+    }
+
+    /** The same up to the next gap that another node covers. */
+    public TabChanges changes(TabRequests.ListChanges asked) throws IOException {
+        return read(reader -> page(reader.view(), asked.user(), asked.query(), asked.elsewhere()));
+    }
+
+    /** The periods for which this node can be asked now. */
+    public List<Coverage.Period> periods() throws IOException {
+        try {
+            return read(ANNOUNCEMENT_MAX, reader -> reader.view().coverage().periods());
+        } catch (RefusedException cannotAnswer) {
+            return List.of();
+        }
     }
 
     /** Who set each present setting of a guest. */
@@ -103,13 +122,17 @@ public record HistoryTab(
     }
 
     private <R> R read(HistoryService.Query<R> query) throws IOException {
+        return read(workMax, query);
+    }
+
+    private <R> R read(Duration limit, HistoryService.Query<R> query) throws IOException {
         if (!isUpToDate.getAsBoolean()) {
             throw new RefusedException(
                     "the history on %s is not up to date".formatted(node),
                     "see 'jpmxcfs health' there");
         }
         try {
-            return history.read(workMax, query);
+            return history.read(limit, query);
         } catch (HistoryUnavailableException unavailable) {
             throw new RefusedException(
                     "the history on %s cannot answer now: %s"
@@ -118,13 +141,17 @@ public record HistoryTab(
         }
     }
 
-    private TabChanges page(HistoryView view, TabUser user, TabQuery query) throws IOException {
+    private TabChanges page(
+            HistoryView view, TabUser user, TabQuery query, List<Coverage.Period> elsewhere)
+            throws IOException {
         Subject subject = subject(view, user, query);
+        ChangeQuery whole = ChangeQuery.of(subject, filter(query, 0));
+        PageBounds bounds = new PageBounds(view.coverage(), whole, query.before(), elsewhere);
         TabRows shown = new TabRows(new AllowList(user, view, node), query);
         long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
         List<TabChanges.Row> rows = new ArrayList<>();
         int count = 0;
-        long before = query.before();
+        long before = bounds.before();
         do {
             List<Change> read =
                     view.newest(
@@ -134,17 +161,29 @@ public record HistoryTab(
             List<Change> batch =
                     read.subList(Math.max(0, read.size() - BATCH_CHANGES), read.size());
             for (int i = batch.size() - 1; i >= 0; i--) {
-                if (count == query.limit() || rows.size() >= PAGE_ROWS_MAX) {
-                    return new TabChanges(node, rows, before, notes.get());
+                ChangeHead head = batch.get(i).head();
+                if (bounds.isPassed(head)) {
+                    return page(bounds, rows, 0);
                 }
-                count += rows.addAll(shown.of(batch.get(i), reversed)) ? 1 : 0;
-                before = batch.get(i).head().number();
+                boolean isFull = count >= query.limit() || rows.size() >= PAGE_ROWS_MAX;
+                if (isFull && bounds.mayEndAt(before)) {
+                    return page(bounds, rows, before);
+                }
+                if (!bounds.isShownAlready(head)) {
+                    count += rows.addAll(shown.of(batch.get(i), reversed)) ? 1 : 0;
+                }
+                before = head.number();
             }
             if (batch.size() < BATCH_CHANGES) {
-                return new TabChanges(node, rows, 0, notes.get());
+                return page(bounds, rows, 0);
             }
-        } while (System.nanoTime() - deadlineNanos < 0);
-        return new TabChanges(node, rows, before, notes.get());
+        } while (System.nanoTime() - deadlineNanos < 0 || !bounds.mayEndAt(before));
+        return page(bounds, rows, before);
+    }
+
+    private TabChanges page(PageBounds bounds, List<TabChanges.Row> rows, long reached) {
+        return new TabChanges(
+                node, bounds.withGaps(rows, reached), bounds.older(reached), notes.get());
     }
 
     private static ChangeFilter filter(TabQuery query, long before) {

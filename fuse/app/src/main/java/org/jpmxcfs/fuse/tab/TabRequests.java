@@ -3,15 +3,26 @@ package org.jpmxcfs.fuse.tab;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 
 /** What the tab's package asks at the daemon's socket. The history process answers. */
 public final class TabRequests {
     private TabRequests() {}
 
-    /** Asks for the changes that the History tab shows a user of Proxmox. */
+    /**
+     * Asks for the changes that the History tab shows a user of Proxmox.
+     *
+     * @param elsewhere the periods of the other nodes that can be asked
+     */
     @JsonTypeName("tab-changes")
-    public record ListChanges(TabUser user, TabQuery query) implements Request<TabChanges> {}
+    public record ListChanges(TabUser user, TabQuery query, List<Coverage.Period> elsewhere)
+            implements Request<TabChanges> {
+        /** An older package of the tab knows no periods. */
+        public ListChanges {
+            elsewhere = elsewhere == null ? List.of() : List.copyOf(elsewhere);
+        }
+    }
 
     /** Asks who set each present setting of a guest. */
     @JsonTypeName("tab-blame")

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.UserException;
@@ -14,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a script of the tab's package each minute, if that is installed. The script tells the other
- * nodes that this one has a history, and fails if Proxmox no longer shows the tab.
+ * nodes which periods this one covers, and fails if Proxmox no longer shows the tab.
  */
 public final class TabWatch implements AutoCloseable {
     public static final Path SCRIPT = Path.of("/usr/share/jpmxcfs-proxmox-ui/watch.pl");
@@ -24,7 +26,17 @@ public final class TabWatch implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
     private static final long RUN_SECONDS_MAX = 20;
 
+    /** Keeps the status entry small. */
+    private static final int PERIODS_MAX = 200;
+
+    /** Gives the periods to announce, the oldest first. */
+    @FunctionalInterface
+    public interface Periods {
+        List<Coverage.Period> get() throws IOException;
+    }
+
     private final Path script;
+    private final Periods periods;
     private final BackgroundTask task =
             new BackgroundTask(
                     "tab-watch",
@@ -32,7 +44,8 @@ public final class TabWatch implements AutoCloseable {
                     this::look,
                     (reason, cause) -> LOG.warn("the History tab does not work: {}", reason));
 
-    public TabWatch(Path script) {
+    public TabWatch(Path script, Periods periods) {
+        this.periods = periods;
         this.script = script;
     }
 
@@ -57,7 +70,14 @@ public final class TabWatch implements AutoCloseable {
         if (Files.notExists(script)) {
             return LOOK_EVERY.toNanos();
         }
-        ProgramRun run = ProgramRun.of(List.of("perl", script.toString()), RUN_SECONDS_MAX);
+        List<Coverage.Period> all = periods.get();
+        String announced =
+                all.stream()
+                        .skip(Math.max(0, all.size() - PERIODS_MAX))
+                        .map(one -> one.after() + "-" + one.last() + "@" + one.endMillis())
+                        .collect(Collectors.joining(" ", "covers ", ""));
+        ProgramRun run =
+                ProgramRun.of(List.of("perl", script.toString(), announced), RUN_SECONDS_MAX);
         if (run.status() != 0) {
             // Warnings of Proxmox's modules come before the script's own line.
             throw new UserException(

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.status.OddJson;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.tab.TabQuery;
@@ -39,7 +40,9 @@ public final class SocketTarget implements FuzzTarget {
                 new Request.MoveLeader(),
                 new Request.Run(List.of("history", "100"), "/root", 80, true, "build"),
                 new TabRequests.ListChanges(
-                        user, new TabQuery(100, "node1", "ann", "net", 1, 2, 3, false, 9)),
+                        user,
+                        new TabQuery(100, "node1", "ann", "net", 1, 2, 3, false, 9),
+                        List.of(new Coverage.Period(1, 2, 3))),
                 new TabRequests.ListBlame(user, 100),
                 new TabRequests.PlanUndo(user, 100, 7, List.of("cores")),
                 new TabRequests.ListFindings(user),

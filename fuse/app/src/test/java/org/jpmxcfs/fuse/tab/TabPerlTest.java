@@ -93,13 +93,38 @@ class TabPerlTest {
         "none=, localhost",
         "node2=1000, node2",
         "node3=1000, localhost",
-        "node1=990 node2=1000, node1",
+        "node1=990 node2=1000, node2",
         "node1=500 node2=1000, node2",
         "node1=1000 source=node2, node2",
         "source=node9, 400 the source is no node of this cluster"
     })
     void shouldForwardToANodeThatHasAHistory(String announced, String node) {
         assertEquals(node, run("pveproxy", ("source " + announced).split(" ", -1)).out().strip());
+    }
+
+    /** 4503599627370516 asks for the version 20. */
+    @ParameterizedTest
+    @CsvSource({
+        "of_node1=30-OPEN of_node2=10-OPEN, node2",
+        "of_node1=10-OPEN of_node2=10-OPEN, node1",
+        "of_node1=30-OPEN of_node2=10-OPEN node2=500, node1",
+        "of_node1=30-OPEN of_node3=10-OPEN, node1",
+        "of_node1=30-OPEN of_node2=10-OPEN before=7 source=node1, node1",
+        "of_node1=20-OPEN of_node2=5-20@1+40-OPEN before=4503599627370516 source=node1, node2",
+        "of_node1=20-OPEN of_node2=5-19@1+40-OPEN before=4503599627370516, localhost",
+        "of_node1=30-OPEN of_node2=10-OPEN client=::ffff:2, localhost",
+        "of_node2=10-OPEN, localhost"
+    })
+    void shouldForwardToTheNodeWhosePeriodReachesFurthestBack(String announced, String node)
+            throws IOException {
+        String words =
+                "source node1=1000 node2=1000 node3=1000 "
+                        + announced.replace("OPEN", Long.MAX_VALUE + "@0");
+        try (ServerSocketChannel own = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            own.bind(UnixDomainSocketAddress.of(socket()));
+
+            assertEquals(node, run("pveproxy", words.split(" ", -1)).out());
+        }
     }
 
     @Test
@@ -297,7 +322,7 @@ class TabPerlTest {
         Path script = directory.resolve("watch.pl");
         String start = "use lib qw(%s %s); use StandIns;\n".formatted(MODULES, STAND_INS);
         String watching = Files.readString(Path.of("../src/proxmox-ui/watch.pl"));
-        try (TabWatch watch = new TabWatch(script)) {
+        try (TabWatch watch = new TabWatch(script, List::of)) {
             Files.writeString(script, start + watching);
             watch.attempt();
             Optional<String> gone = watch.warning();
@@ -314,8 +339,7 @@ class TabPerlTest {
 
     private static Handlers handlersOf(HistoryTab tab) {
         Handlers handlers = new Handlers();
-        handlers.answer(
-                TabRequests.ListChanges.class, asked -> tab.changes(asked.user(), asked.query()));
+        handlers.answer(TabRequests.ListChanges.class, tab::changes);
         handlers.answer(
                 TabRequests.ListBlame.class, asked -> tab.blame(asked.user(), asked.guest()));
         handlers.answer(

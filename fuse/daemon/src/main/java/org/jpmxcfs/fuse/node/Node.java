@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.machine.libc.Libc;
@@ -48,6 +49,11 @@ public final class Node extends NodePart implements Mounted {
             node.close();
             throw e instanceof UserException known ? known : new UserException(e);
         }
+    }
+
+    /** Removes the status entries that the observer of this machine has left in pmxcfs. */
+    public static void withdrawObserver() throws IOException {
+        new ReportStore.OfPmxcfs().withdrawAll();
     }
 
     private synchronized void start() throws IOException {

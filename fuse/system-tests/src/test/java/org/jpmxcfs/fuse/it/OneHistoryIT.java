@@ -220,7 +220,9 @@ class OneHistoryIT {
                 LiveMount.at(daemon.mount())
                         .ask(
                                 new TabRequests.ListChanges(
-                                        root, new TabQuery(0, "", "", "", 0, 0, 0, false, 200)));
+                                        root,
+                                        new TabQuery(0, "", "", "", 0, 0, 0, false, 200),
+                                        List.of()));
         TabBlame blame = LiveMount.at(daemon.mount()).ask(new TabRequests.ListBlame(root, 103));
         // What came with a redacted version has no known change; the guest's node always has one.
         String placedBy =

@@ -112,6 +112,15 @@ public final class ObserveCommand extends PrintingCommand {
         try (NodeSwitch units = new NodeSwitch(root, this::note)) {
             units.uninstallObserver();
         }
+        if (root.getParent() == null) {
+            try {
+                Node.withdrawObserver();
+            } catch (IOException e) {
+                note(
+                        "the other nodes may still list this observer as stopped: %s; run this again while pmxcfs runs"
+                                .formatted(e.getMessage()));
+            }
+        }
         out.println("stopped; the history stays in " + dataDir);
     }
 

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cli.text;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,6 +14,7 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 
@@ -29,6 +31,7 @@ public final class HistoryOutput {
     private final RemovedVersions removed;
     private final TextTable table = new TextTable("CHANGE", "NAME", "TIME", "BY", "OBJECT", "WHAT");
     private long count;
+    private boolean hasGap;
 
     public HistoryOutput(
             PrintWriter out,
@@ -81,9 +84,17 @@ public final class HistoryOutput {
         return !out.checkError();
     }
 
+    /** Adds the row of a gap to the table. */
+    public void add(Coverage.Gap gap) {
+        String time = ChangeOutput.shortTime(gap.timeMillis());
+        String what = gap.words(ZoneId.systemDefault());
+        table.add(List.of("-", "-", time, "-", Coverage.Gap.OBJECT, what));
+        hasGap = true;
+    }
+
     /** Prints what is left. Returns whether there was any change. */
     public boolean finish() {
-        if (count > 0 && !isJson) {
+        if ((count > 0 || hasGap) && !isJson) {
             table.print(out);
         }
         return count > 0;

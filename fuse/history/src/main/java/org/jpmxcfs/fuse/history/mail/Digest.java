@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
@@ -34,6 +35,7 @@ final class Digest {
     private final List<ConfigFault> faults;
     private final List<ConfigFault> newFaults;
     private final List<String> changeLines = new ArrayList<>();
+    private List<Coverage.Gap> gaps = List.of();
     private long changeCount;
     private long lineCount;
 
@@ -61,7 +63,9 @@ final class Digest {
                         Optional.of(Moment.at(Instant.ofEpochMilli(dueMillis))),
                         Optional.empty(),
                         ChangeFilter.ALL.path());
-        history.forEachChange(ChangeQuery.of(Subject.OfPath.EVERYTHING, period), this::add);
+        ChangeQuery query = ChangeQuery.of(Subject.OfPath.EVERYTHING, period);
+        gaps = history.view().coverage().gaps(query);
+        history.forEachChange(query, this::add);
     }
 
     private boolean add(Change change) {
@@ -85,7 +89,7 @@ final class Digest {
     }
 
     boolean isEmpty() {
-        return changeCount == 0 && newFaults.isEmpty();
+        return changeCount == 0 && newFaults.isEmpty() && gaps.isEmpty();
     }
 
     /** What is reported once this is sent. */
@@ -97,9 +101,13 @@ final class Digest {
     String subject() {
         String findings =
                 newFaults.isEmpty() ? "" : ", " + Plural.of(newFaults.size(), "new finding");
-        return "jpmxcfs on %s: %s%s"
+        String unrecorded = gaps.isEmpty() ? "" : ", " + Plural.of(gaps.size(), "gap");
+        return "jpmxcfs on %s: %s%s%s"
                 .formatted(
-                        node.replaceAll("[^!-~]", "?"), Plural.of(changeCount, "change"), findings);
+                        node.replaceAll("[^!-~]", "?"),
+                        Plural.of(changeCount, "change"),
+                        unrecorded,
+                        findings);
     }
 
     List<String> lines() {
@@ -116,6 +124,11 @@ final class Digest {
                                                             .line()
                                                             .replaceAll("\\p{Cntrl}", "?")));
             addRest(lines, newFaults.size());
+        }
+        if (!gaps.isEmpty()) {
+            lines.addAll(List.of("Gaps in this node's history:", ""));
+            gaps.stream().limit(LINES_MAX).forEach(gap -> lines.add("  " + gap.words(zone)));
+            addRest(lines, gaps.size());
         }
         if (changeCount > 0) {
             lines.add(

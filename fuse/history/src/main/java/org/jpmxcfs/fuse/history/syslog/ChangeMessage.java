@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
@@ -29,8 +31,9 @@ import org.jpmxcfs.materializer.history.PathChange;
  * @param pid process id of the sender
  * @param isForJournal whether systemd's journal reads the messages. It does not know the header of
  *     RFC 5424, so it gets that of syslog(3) before the structured data.
+ * @param gaps those of the history, each of which is named with its last takeover
  */
-record ChangeMessage(String nodeName, long pid, boolean isForJournal) {
+record ChangeMessage(String nodeName, long pid, boolean isForJournal, List<Coverage.Gap> gaps) {
     private static final int FACILITY_AUTHPRIV = 10 << 3;
     private static final int SEVERITY_WARNING = 4;
     private static final int SEVERITY_NOTICE = 5;
@@ -99,8 +102,20 @@ record ChangeMessage(String nodeName, long pid, boolean isForJournal) {
                             PathChangeJson.of(saves.get(i), nodes).retain(FILE_FIELDS)));
         }
         String by = head.by().isKnown() ? " by " + head.author() : "";
-        String text = shortened(ChangeWords.inOneLine(change.withHarmlessValues())) + by;
+        String text = shortened(words(change.withHarmlessValues())) + by;
         return header(SEVERITY_NOTICE, head.timeMillis(), "change") + data + " " + text;
+    }
+
+    /** As in {@code history}, a takeover that has changed nothing visible is only its gap. */
+    private String words(Change change) {
+        String words = ChangeWords.inOneLine(change);
+        for (Coverage.Gap gap : gaps) {
+            if (gap.lastIndex() == change.head().number()) {
+                return new ChangeWords.Line(Coverage.Gap.OBJECT, gap.words(ZoneId.systemDefault()))
+                        + (ChangeWords.of(change).isEmpty() ? "" : "; " + words);
+            }
+        }
+        return words;
     }
 
     /** The message about entries that the journal lost before their changes were sent. */

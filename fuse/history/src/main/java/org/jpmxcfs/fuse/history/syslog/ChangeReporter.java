@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.service.Subscription.Position;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -140,8 +141,10 @@ public final class ChangeReporter implements AutoCloseable {
                 isLast
                         ? subscription.drain(reader, position.get(), last)
                         : subscription.poll(reader, position.get(), last);
+        List<Coverage.Gap> gaps =
+                batch.deliveries().isEmpty() ? List.of() : reader.view().coverage().gaps();
         ChangeMessage format =
-                new ChangeMessage(nodeName, ProcessHandle.current().pid(), isOfJournal());
+                new ChangeMessage(nodeName, ProcessHandle.current().pid(), isOfJournal(), gaps);
         List<Report> reports = new ArrayList<>();
         batch.gap()
                 .ifPresent(

@@ -168,10 +168,23 @@ final class ChangeRecorder {
                 change.by.pid(),
                 change.by.apiRequest(),
                 change.request.code(),
-                step.takeover().orElse(null),
+                step.takeover().map(StepReader.Takeover::reason).orElse(null),
                 change.seconds);
         database.run(
-                "INSERT INTO steps VALUES (?, ?, ?)", entry.index(), change.id, step.name().code());
+                "INSERT INTO steps VALUES (?, ?, ?, ?)",
+                entry.index(),
+                change.id,
+                step.name().code(),
+                step.version());
+        if (step.takeover().isPresent()) {
+            database.run(
+                    "INSERT INTO gaps VALUES (?, ?, ?, ?, ?)",
+                    entry.index(),
+                    step.takeover().get().versionBefore(),
+                    step.version(),
+                    step.takeover().get().fromMillis(),
+                    entry.timeMillis());
+        }
         List<String> paths = new ArrayList<>();
         for (StepReader.Part part : parts) {
             List<FileStep> files = part.read();

@@ -326,6 +326,10 @@ public final class HistoryView implements AutoCloseable {
                         time.get().toEpochMilli()));
     }
 
+    public Coverage coverage() throws IOException {
+        return new Coverage(database);
+    }
+
     public GuestFinder guests() {
         return new GuestFinder(database);
     }

@@ -36,19 +36,27 @@ final class StepReader {
      * An entry that changed files of the view, or replaced the whole tree.
      *
      * @param seconds its time as all nodes have it: that of the tree's root after it
+     * @param version of the tree after it
      * @param parts one, unless it is a takeover
      * @param sizeBytes of the contents that the parts keep
-     * @param takeover says why the tree was replaced
      * @param undo see {@link UndoNote#attribution}
      */
     record Step(
             Entry entry,
             ChangeName name,
             long seconds,
+            long version,
             List<Part> parts,
             long sizeBytes,
-            Optional<String> takeover,
+            Optional<Takeover> takeover,
             UnaryOperator<Entry> undo) {}
+
+    /**
+     * Why the tree was replaced, and where the history had got to.
+     *
+     * @param versionBefore see {@link Coverage.Gap}, as {@code fromMillis}
+     */
+    record Takeover(String reason, long versionBefore, long fromMillis) {}
 
     /**
      * Files that are parsed and recorded together, so that a whole tree is never in memory as
@@ -147,6 +155,7 @@ final class StepReader {
                         entry,
                         ChangeName.ofStep(tree.root()),
                         tree.root().mtime(),
+                        tree.version(),
                         List.of(part),
                         sizeOf(before.values()) + sizeOf(List.of(after)) + sizeOf(entry),
                         Optional.empty(),
@@ -182,6 +191,8 @@ final class StepReader {
     private Optional<Step> applyTakeover(Entry entry) throws IOException {
         Map<String, Found> before = findAll();
         Attributes rootBefore = tree.root();
+        boolean isStart = tree.nodeCount() <= 1;
+        byte[] authority = authority();
         PathChange change = replayer.change(entry);
         if (change == null) {
             return Optional.empty();
@@ -196,16 +207,28 @@ final class StepReader {
                 }
             }
         }
-        String text = change.takeover().text(NodeNames.of(tree));
+        boolean isOtherCluster = authority.length > 0 && !Arrays.equals(authority, authority());
+        Takeover takeover =
+                new Takeover(
+                        change.takeover().text(NodeNames.of(tree)),
+                        isStart || isOtherCluster ? 0 : rootBefore.version(),
+                        isStart ? 0 : rootBefore.mtime() * 1_000);
         return Optional.of(
                 new Step(
                         entry,
                         ChangeName.ofTakeover(rootBefore, tree.root()),
                         tree.root().mtime(),
+                        tree.version(),
                         parts(after.keySet(), before, after),
                         sizeOf(before.values()) + sizeOf(after.values()),
-                        Optional.of(text),
+                        Optional.of(takeover),
                         UnaryOperator.identity()));
+    }
+
+    /** The certificate of the cluster's authority, which a node replaces when it joins one. */
+    private byte[] authority() throws IOException {
+        Attributes file = tree.find("pve-root-ca.pem");
+        return file == null || file.isDirectory() ? new byte[0] : content(file).toBytes();
     }
 
     private FileStep between(String path, Found before, Found after) {

@@ -7,7 +7,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 11;
+    static final int FORMAT = 12;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -39,8 +39,13 @@ final class ViewSchema {
             CREATE INDEX changes_by_number ON change_log (number);
             CREATE INDEX changes_by_time ON change_log (time_millis, number);
             -- A change has the name of its first step, and is found by that of any step.
-            CREATE TABLE steps (entry INTEGER PRIMARY KEY, change INTEGER, name INTEGER);
+            CREATE TABLE steps (
+                entry INTEGER PRIMARY KEY, change INTEGER, name INTEGER, version INTEGER);
             CREATE INDEX steps_by_name ON steps (name);
+            -- A row for each takeover, and one for the journal's base; see Coverage.
+            CREATE TABLE gaps (
+                entry INTEGER PRIMARY KEY, version_before INTEGER, version_after INTEGER,
+                from_millis INTEGER, to_millis INTEGER);
 
             -- No other change touches a path between its first and last entry.
             CREATE TABLE files (
@@ -78,6 +83,7 @@ final class ViewSchema {
             List.of(
                     "DELETE FROM change_log WHERE id <= ?1",
                     "DELETE FROM steps WHERE change <= ?1",
+                    "DELETE FROM gaps WHERE entry <= ?1",
                     "DELETE FROM files WHERE change <= ?1",
                     "DELETE FROM edits WHERE change <= ?1",
                     "DELETE FROM facts WHERE until <= ?1",

@@ -170,6 +170,8 @@ final class ViewUpdater implements AutoCloseable {
             beginWriting();
             log.rollBack(beforeWindow + 1);
             ViewSchema.dropUpTo(database, base);
+            replayTo(base);
+            recordStart();
         }
         recorder = new ChangeRecorder(database);
         window = new StepWindow(database, recorder, hasNewBase ? beforeWindow : stored);
@@ -202,8 +204,21 @@ final class ViewUpdater implements AutoCloseable {
         recorder = new ChangeRecorder(database);
         window = new StepWindow(database, recorder, base);
         recorder.recordBase(steps.everything(), base);
+        recordStart();
         recordNodes();
         commit();
+    }
+
+    /** The steps that have led to the journal's base are a gap. The replayer must be there. */
+    private void recordStart() throws IOException {
+        Tree base = replayer.tree();
+        if (base.nodeCount() > 1) {
+            database.run(
+                    "INSERT INTO gaps VALUES (?, 0, ?, 0, ?)",
+                    position(),
+                    base.version(),
+                    base.root().mtime() * 1_000);
+        }
     }
 
     private void replayTo(long index) throws IOException {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.junit.jupiter.api.AutoClose;
@@ -68,6 +69,20 @@ class DailyMailTest {
         assertTrue(mail.contains("  user.cfg, line 1: names guest 999"), mail);
         assertFalse(mail.contains("hunter2"), mail);
         assertEquals(index, node.tree().appliedIndex(), "an idle cluster writes nothing");
+    }
+
+    @Test
+    void shouldReportAGapThatLeftNoDifference() throws IOException {
+        try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
+            story.at(firstDue.minus(Duration.ofDays(2))).save("notes.txt", "a\n");
+            story.cutOff().save("user.cfg", "b\n").delete("user.cfg").at(Instant.now()).takeOver();
+            data = story.data;
+
+            lookOnDay(0);
+        }
+
+        assertTrue(mails().get(0).contains(": 0 changes, 1 gap\n"), mails()::toString);
+        assertTrue(mails().get(0).contains("  not recorded from "), mails()::toString);
     }
 
     @Test

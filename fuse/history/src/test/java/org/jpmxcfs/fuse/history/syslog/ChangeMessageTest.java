@@ -141,6 +141,11 @@ class ChangeMessageTest {
 
             story.cutOff().save("b", "1").takeOver();
             assertFields(story, "kind=\"takeover\"", "source=\"node\" sourceNode=\"2\"");
+            assertFields(story, "] history: not recorded from ", "; tree: replaced");
+
+            story.save("b", "2").cutOff().save("c", "1").delete("c").takeOver();
+            String quiet = messagesOfNewest(story).get(0);
+            assertTrue(quiet.matches(".*] history: not recorded from [^;]*"), quiet);
         }
     }
 
@@ -157,14 +162,21 @@ class ChangeMessageTest {
                         history -> {
                             Change change =
                                     history.newestChanges(
-                                                    ChangeQuery.of(
+                                                    new ChangeQuery(
                                                             Subject.OfPath.EVERYTHING,
-                                                            ChangeFilter.ALL),
+                                                            ChangeFilter.ALL,
+                                                            Optional.empty(),
+                                                            Optional.empty(),
+                                                            true),
                                                     1)
                                             .get(0);
                             return history.readSteps(
                                     steps ->
-                                            new ChangeMessage("node1", 12, false)
+                                            new ChangeMessage(
+                                                            "node1",
+                                                            12,
+                                                            false,
+                                                            history.view().coverage().gaps())
                                                     .of(change, steps));
                         });
     }
@@ -184,7 +196,7 @@ class ChangeMessageTest {
         Optional<String> place = Optional.of(path);
         ChangedFile file =
                 new ChangedFile(place, place, 8, 9, false, Optional.empty(), List.of(), true);
-        return new ChangeMessage("node1", 12, isForJournal)
+        return new ChangeMessage("node1", 12, isForJournal, List.of())
                 .of(new Change(head, List.of(file)), List.of(change(path)), nodes);
     }
 

@@ -155,6 +155,7 @@ class GuestLivesTest {
                                 entry,
                                 new ChangeName(entry.index()),
                                 entry.timeSeconds(),
+                                0,
                                 List.of(() -> List.of(step)),
                                 0,
                                 Optional.empty(),

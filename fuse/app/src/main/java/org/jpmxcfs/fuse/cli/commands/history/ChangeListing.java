@@ -3,12 +3,17 @@ package org.jpmxcfs.fuse.cli.commands.history;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.time.ZoneId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
@@ -23,6 +28,7 @@ import org.jpmxcfs.fuse.history.legacy.StepListing;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.ChangeContents;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.TreePaths;
@@ -49,7 +55,7 @@ public record ChangeListing(
         if (isJson) {
             forEachExpanded(query, output::add);
         } else {
-            forEach(query, output::add);
+            forEachWithGaps(query, output::add, output::add);
         }
         return output.finish();
     }
@@ -74,8 +80,11 @@ public record ChangeListing(
     /** Prints a heading and the difference of each file. Returns whether there was any. */
     public boolean printPatches(ChangeQuery query, boolean withPrivate) throws IOException {
         List<Change> found = new ArrayList<>();
-        forEach(query, found::add);
         Terminal terminal = Terminal.ofOutput();
+        forEachWithGaps(
+                query,
+                found::add,
+                gap -> out.println(terminal.yellow(gap.words(ZoneId.systemDefault())) + "\n"));
         boolean isAskedFor = withPrivate || TreePaths.isSecret(query.subject().path());
         BiConsumer<Change, FileDifference> print =
                 (change, file) -> {
@@ -93,6 +102,30 @@ public record ChangeListing(
                     ChangeContents.forEach(past.timeline(), found, ProgressListener.NONE, print);
                     return !found.isEmpty();
                 });
+    }
+
+    /**
+     * Passes on each gap before the changes after it. Gaps older than the newest N are left out.
+     */
+    private void forEachWithGaps(
+            ChangeQuery query, Predicate<Change> action, Consumer<Coverage.Gap> onGap)
+            throws IOException {
+        Deque<Coverage.Gap> gaps = new ArrayDeque<>(history.view().coverage().gaps(query));
+        AtomicBoolean isCut = new AtomicBoolean(count.isPresent());
+        forEach(
+                query,
+                change -> {
+                    long number = change.head().number();
+                    if (isCut.getAndSet(false)) {
+                        gaps.removeIf(gap -> gap.lastIndex() < number);
+                    }
+                    while (!gaps.isEmpty() && gaps.getFirst().firstIndex() <= number) {
+                        onGap.accept(gaps.removeFirst());
+                    }
+                    return action.test(change);
+                });
+        progress.clear();
+        gaps.forEach(onGap);
     }
 
     private void forEach(ChangeQuery query, Predicate<Change> action) throws IOException {

@@ -33,6 +33,12 @@ public final class AuthorExchange implements AutoCloseable {
     /** Precedes each round. It collects the steps of a save, and limits the rate of reports. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** The average rate of reports. pmxcfs sends them on the thread that serves all its clients. */
+    private static final long BYTES_PER_SECOND = 16 << 10;
+
+    /** What this time allows may be sent at once, so a single change never waits. */
+    private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(8);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The user of an API request is usually named after two seconds. */
@@ -56,6 +62,7 @@ public final class AuthorExchange implements AutoCloseable {
     private final Map<Integer, byte[]> received = new HashMap<>(); // by the thread
     private final Queue<LateAuthor> unstored = new ArrayDeque<>(); // by the thread
     private byte[] published; // null before the first report; by the thread
+    private long paidNanos = System.nanoTime(); // when the rate allows all that was sent
     private volatile ReportStore store; // null before the start
     private volatile boolean isClosing;
     private volatile boolean isClosed;
@@ -112,7 +119,8 @@ public final class AuthorExchange implements AutoCloseable {
         }
         exchange();
         roundCount.incrementAndGet();
-        return ledger.awaitedNodes().isEmpty() ? BackgroundTask.UNTIL_WOKEN : 0;
+        boolean isDone = ledger.awaitedNodes().isEmpty() && !ledger.hasNews();
+        return isDone ? BackgroundTask.UNTIL_WOKEN : 0;
     }
 
     private void exchange() throws IOException {
@@ -159,10 +167,13 @@ public final class AuthorExchange implements AutoCloseable {
         if (published == null) {
             decode(nodes.ownName(), stored).ifPresent(ledger::resume);
         }
-        if (ledger.hasNews() || !Arrays.equals(stored, published)) {
+        long debtNanos = Math.max(0, paidNanos - System.nanoTime());
+        if ((ledger.hasNews() && debtNanos < BURST_NANOS) || !Arrays.equals(stored, published)) {
             published = ledger.takeReport(true).encode();
             if (!Arrays.equals(stored, published)) {
                 store.publish(published);
+                long costNanos = TimeUnit.SECONDS.toNanos(published.length) / BYTES_PER_SECOND;
+                paidNanos = System.nanoTime() + debtNanos + costNanos;
             }
         }
     }
@@ -171,6 +182,7 @@ public final class AuthorExchange implements AutoCloseable {
         try {
             if (published != null) {
                 store.publish(ledger.takeReport(false).encode());
+                store.withdrawPeriods();
             }
         } catch (IOException e) {
             LOG.debug("the other nodes are not told that this one stops", e);

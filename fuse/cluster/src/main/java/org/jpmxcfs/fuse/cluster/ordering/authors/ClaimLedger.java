@@ -236,14 +236,16 @@ public final class ClaimLedger {
                     .filter(step.claim::isOfSameStep)
                     .filter(claim -> claim.requestEnd() <= version)
                     // An observer may have the user from the cluster log already.
-                    .filter(
-                            claim ->
-                                    step.claim.by().apiUser().isEmpty()
-                                            || !claim.by().apiUser().isEmpty())
+                    .filter(claim -> step.claim.by().apiUser().isEmpty() || !lacksUser(claim.by()))
                     .findFirst()
                     .ifPresent(claim -> claimed.put(step, claim));
         }
         return claimed;
+    }
+
+    /** A command such as {@code qm} lacks none: the log calls each of its users root@pam. */
+    private static boolean lacksUser(Author by) {
+        return by.apiUser().isEmpty() && (by.isApiWorker() || by.isTask());
     }
 
     private Map<Long, List<Claim>> claimsByVersion(int node) {

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cluster.ordering.authors;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
@@ -10,11 +11,19 @@ import org.jpmxcfs.transport.ipc.qb.StatusClient;
 
 /** Where the encoded reports of all nodes are: in the status entries of the cluster. One thread. */
 public interface ReportStore {
+    /** The keys that the package of the History tab sets; see its {@code Daemon.pm}. */
+    String PERIODS_KEY = "kv/jpmxcfs-periods";
+
+    String HISTORY_KEY = "kv/jpmxcfs-history";
+
     /** The reports of those of these nodes that have one, by name. */
     Map<String, byte[]> read(Collection<String> nodes) throws IOException;
 
     /** Replaces the report of this node on all nodes. */
     void publish(byte[] report) throws IOException;
+
+    /** Tells the History tabs to ask other nodes, as this one is about to stop. */
+    void withdrawPeriods() throws IOException;
 
     /** The entries of this daemon. */
     record OfDaemon(StatusEntries entries) implements ReportStore {
@@ -33,6 +42,11 @@ public interface ReportStore {
             if (entries.set(AuthorReport.KEY, report).isPresent()) {
                 throw new IOException("this node has too many status entries");
             }
+        }
+
+        @Override
+        public void withdrawPeriods() {
+            entries.set(PERIODS_KEY, new byte[0]);
         }
     }
 
@@ -59,6 +73,24 @@ public interface ReportStore {
         public void publish(byte[] report) throws IOException {
             try (StatusClient.Connection connection = connect()) {
                 connection.set(AuthorReport.KEY, report);
+            }
+        }
+
+        @Override
+        public void withdrawPeriods() throws IOException {
+            remove(List.of(PERIODS_KEY));
+        }
+
+        /** Removes all that an observer has announced, so that no node misses it. */
+        public void withdrawAll() throws IOException {
+            remove(List.of(PERIODS_KEY, HISTORY_KEY, AuthorReport.KEY));
+        }
+
+        private void remove(List<String> keys) throws IOException {
+            try (StatusClient.Connection connection = connect()) {
+                for (String key : keys) {
+                    connection.set(key, new byte[0]);
+                }
             }
         }
 

@@ -108,6 +108,46 @@ class ClaimLedgerTest {
     }
 
     @Test
+    void shouldCallTheUserOfACommandAsItsOriginDoes() throws Exception {
+        Author command = new Author(0, Author.NO_LOGIN, 70, "qm");
+        Author logged = WORKER.workingFor("root@pam", "update VM 100");
+        Mutation create = new Mutation.Create(Location.of("100.conf"));
+        one.append(1, command, create);
+        two.append(1, logged, create);
+
+        assertEquals(List.of(command), two.read(one).stream().map(LateAuthor::by).toList());
+    }
+
+    @Test
+    void shouldLimitTheRateOfLargeReportsAndSendTheLastOne() throws Exception {
+        // given a full report
+        Location file = Location.of("busy.cfg");
+        one.append(1, ALICE, new Mutation.Create(file));
+        Mutation write = new Mutation.Truncate(file, 0);
+        for (int i = 0; i < 600; i++) {
+            one.append(1, i % 2 == 0 ? ALICE : BOB, write);
+        }
+        StatusEntries entries = new StatusEntries("node1", () -> 0);
+        List<Long> sentNanos = new CopyOnWriteArrayList<>();
+        entries.publishTo((key, value) -> sentNanos.add(System.nanoTime()));
+
+        // when each report is followed by a change
+        try (AuthorExchange exchange = new AuthorExchange(one.ledger, late -> {})) {
+            exchange.start(new ReportStore.OfDaemon(entries));
+            for (int count = 1; count <= 6; count++) {
+                int sent = count;
+                Until.holds("report " + sent, () -> sentNanos.size() >= sent);
+                if (count < 6) {
+                    one.append(1, ALICE, write);
+                }
+            }
+        }
+
+        // then six reports of 32 KiB took longer than five rounds
+        assertTrue(sentNanos.get(5) - sentNanos.get(0) > 1_800_000_000L, sentNanos::toString);
+    }
+
+    @Test
     void shouldLetANodeClaimOnlyItsOwnSteps() throws Exception {
         one.save(ALICE, "user.cfg", "a");
 
@@ -160,11 +200,13 @@ class ClaimLedgerTest {
         // given
         StatusEntries entries = new StatusEntries("node1", () -> 0);
         try (AuthorExchange first = new AuthorExchange(one.ledger, late -> {})) {
+            entries.set(ReportStore.PERIODS_KEY, Names.toBytes("covers 0-9@1"));
             first.start(new ReportStore.OfDaemon(entries));
             one.save(ALICE, "user.cfg", "a");
             awaitClaims(entries, 3);
         }
         assertFalse(published(entries).orElseThrow().isRunning());
+        assertEquals(Optional.empty(), entries.get("", ReportStore.PERIODS_KEY));
 
         // when
         one.restart();

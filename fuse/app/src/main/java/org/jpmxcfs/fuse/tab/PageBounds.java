@@ -1,0 +1,144 @@
+package org.jpmxcfs.fuse.tab;
+
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.history.view.Coverage.Gap;
+import org.jpmxcfs.fuse.history.view.Coverage.Period;
+import org.jpmxcfs.fuse.tab.TabChanges.Row;
+
+/**
+ * The part of this node's history that a page may show. It ends at the next gap of which another
+ * node has steps. The value {@code older} then names a version of the tree, and the routes forward
+ * the next request to a node that covers it. What no node covers becomes a row.
+ *
+ * <p>Example: this node lacks the versions 11 to 20, and another has those up to 14. The page ends
+ * with the takeover and a row for 15 to 20. The other node continues at 14.
+ */
+final class PageBounds {
+    /** Added to a version in {@code before} and {@code older}; no change has such a number. */
+    static final long VERSION_MARK = 1L << 52;
+
+    private final List<Gap> gaps = new ArrayList<>(); // that get a row, the newest first
+    private final ChangeQuery query;
+    private long before;
+    private long lastBegin = Long.MAX_VALUE; // the previous node has shown what began later
+    private long floor; // the next node shows the changes up to this number
+    private long next; // the value of "older" there
+
+    /**
+     * The bounds of the page that a cursor asks for.
+     *
+     * @param elsewhere the periods of the other nodes that can be asked
+     */
+    PageBounds(Coverage coverage, ChangeQuery query, long cursor, List<Period> elsewhere)
+            throws IOException {
+        this.query = query;
+        List<Gap> newestFirst = new ArrayList<>(coverage.gaps());
+        newestFirst.sort(Comparator.comparingLong(Gap::firstIndex).reversed());
+        before = cursor == 0 ? Long.MAX_VALUE : cursor;
+        // An announcement was outdated. To pass the request on could send it in a circle.
+        Optional<Gap> entered = Optional.empty();
+        if (cursor >= VERSION_MARK) {
+            long version = cursor - VERSION_MARK;
+            entered =
+                    newestFirst.stream()
+                            .filter(gap -> gap.resetsVersions() || version > gap.versionBefore())
+                            .findFirst()
+                            .filter(gap -> version <= gap.versionAfter());
+            lastBegin = entered.isPresent() ? entered.get().lastIndex() : coverage.entryAt(version);
+            before = coverage.endOfChangesAt(lastBegin) + 1;
+        }
+        boolean isOfToday = true; // versions mean the same as on the other nodes
+        for (Gap gap : newestFirst) {
+            if (next == 0 && gap.firstIndex() < before && !gap.precedes(query)) {
+                add(gap, isOfToday && !entered.equals(Optional.of(gap)) ? elsewhere : List.of());
+            }
+            isOfToday &= !gap.resetsVersions();
+        }
+    }
+
+    private void add(Gap gap, List<Period> elsewhere) {
+        Optional<Period> longest =
+                elsewhere.stream()
+                        .filter(period -> period.after() < gap.versionAfter())
+                        .max(Comparator.comparingLong(Period::last));
+        long version = Math.min(gap.versionAfter(), longest.map(Period::last).orElse(0L));
+        if (version <= gap.versionBefore()) {
+            gaps.add(gap);
+            return;
+        }
+        next = VERSION_MARK + version;
+        floor = gap.lastIndex();
+        if (version < gap.versionAfter()) {
+            floor = gap.firstIndex() - 1;
+            gaps.add(gap.after(longest.orElseThrow()));
+        }
+    }
+
+    /** The page begins below this number; 0 for the newest change. */
+    long before() {
+        return before == Long.MAX_VALUE ? 0 : before;
+    }
+
+    /** Whether a change, and each older one, is left to the next node. */
+    boolean isPassed(ChangeHead head) {
+        return head.number() <= floor;
+    }
+
+    boolean isShownAlready(ChangeHead head) {
+        return head.firstIndex() > lastBegin;
+    }
+
+    /** Whether a number alone tells the next page where to continue. */
+    boolean mayEndAt(long number) {
+        return number - 1 <= lastBegin
+                && gaps.stream()
+                        .noneMatch(gap -> number > gap.firstIndex() && number <= gap.lastIndex());
+    }
+
+    /**
+     * The value {@code older} of a page.
+     *
+     * @param reached the number of the last change that was read; 0 if there are no more
+     */
+    long older(long reached) {
+        return reached <= floor + 1 ? next : reached;
+    }
+
+    /** The rows of a page with those of its gaps, which no filter but that of time hides. */
+    List<Row> withGaps(List<Row> changes, long reached) {
+        List<Row> rows = new ArrayList<>(changes);
+        int at = 0;
+        for (Gap gap : gaps) {
+            if ((reached <= floor + 1 || reached <= gap.firstIndex()) && !gap.follows(query)) {
+                while (at < rows.size() && rows.get(at).number() >= gap.firstIndex()) {
+                    at++;
+                }
+                rows.add(at++, rowOf(gap));
+            }
+        }
+        return rows;
+    }
+
+    private static Row rowOf(Gap gap) {
+        return new Row(
+                0,
+                "",
+                gap.timeMillis() / 1_000,
+                "",
+                "",
+                Gap.OBJECT,
+                "not recorded",
+                gap.words(ZoneId.systemDefault()),
+                List.of(),
+                0,
+                List.of());
+    }
+}

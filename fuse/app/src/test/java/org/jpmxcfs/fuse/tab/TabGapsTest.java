@@ -1,0 +1,227 @@
+package org.jpmxcfs.fuse.tab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.history.view.Coverage.Period;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.tab.TabChanges.Row;
+import org.jpmxcfs.log.model.Author;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nodes that have missed different edits of one guest. Edit N is made in minute N. */
+class TabGapsTest {
+    private static final TabUser USER =
+            TabStory.user("root@pam", "/=Sys.Audit,Sys.Syslog /vms/100=VM.Audit");
+    private static final Instant START = Instant.parse("2024-11-22T15:00:00Z");
+
+    private final List<TabStory> nodes = new ArrayList<>();
+    @TempDir private Path directory;
+
+    @AfterEach
+    void close() throws IOException {
+        for (TabStory node : nodes) {
+            node.close();
+        }
+    }
+
+    /** In the trail, a digit is an edit, T a takeover, and (F) a gap from the minute F on. */
+    @ParameterizedTest
+    @CsvSource({
+        "xx..xx, 5 4 T (1) 1 0",
+        "..xxxx, 5 4 3 2 T (start)",
+        "xx..xx .xxxxx, 5 4 3 2 1 0",
+        "xxx.xx ..xxxx xxxx.x, 5 4 3 2 1 0",
+        "x...xx xxx..x, 5 4 T (2) 2 1 0",
+        "x.x.xx xx.x.x, 5 4 3 2 1 0",
+        ".x..xx .x..xx, 5 4 T (1) 1 T (start)"
+    })
+    void shouldShowEachEditThatAnyNodeHasOnceAndARowForTheRest(String seen, String trail)
+            throws IOException {
+        for (String edits : seen.split(" ", -1)) {
+            addNode(edits);
+        }
+
+        for (int limit : List.of(1, 50)) {
+            assertEquals(trail, trail(limit, 0), "limit " + limit);
+        }
+    }
+
+    @Test
+    void shouldLeaveOutTheGapsBeforeTheTimeThatIsAskedFor() throws IOException {
+        addNode("x.xx.x");
+
+        assertEquals("5 T (3) 3", trail(50, minute(3).getEpochSecond()));
+    }
+
+    @Test
+    void shouldShowItsOwnGapIfItIsAskedForAVersionThatItLacks() throws IOException {
+        addNode("xx..xx");
+        List<Period> periods = nodes.get(0).tab().periods();
+        long cursor = PageBounds.VERSION_MARK + periods.get(1).after();
+
+        TabChanges page = page(0, cursor, 50, 0, List.of(new Period(0, Coverage.OPEN, 0)));
+
+        assertEquals(List.of("T", "(1)", "1", "0"), marks(page));
+        assertEquals(0, page.older());
+    }
+
+    @Test
+    void shouldShowATaskWholeThatWentOnAfterTheVersionAtWhichANodeTakesOver() throws IOException {
+        addNode("x");
+        ClusterStory story = nodes.get(0).story();
+        Author task = story.task("alice@pve", "qmsnapshot 100");
+        story.later(task).save(TabStory.WEB, "cores: 1\nlock: snapshot\n");
+        long cursor = PageBounds.VERSION_MARK + story.lastIndex() + 1;
+        story.later(ClusterStory.worker("bob@pve", "")).save("datacenter.cfg", "keyboard: de\n");
+        story.later(task).save(TabStory.WEB, "cores: 3\n");
+
+        TabQuery all = new TabQuery(0, "", "", "", 0, 0, cursor, false, 50);
+        List<Row> rows = nodes.get(0).tab().changes(USER, all).changes();
+
+        assertEquals(List.of("alice@pve", "user0@pve"), rows.stream().map(Row::user).toList());
+    }
+
+    @Test
+    void shouldNotOfferWhatItRecordedBeforeItJoinedTheCluster() throws IOException {
+        addNode("xx");
+        ClusterStory story = nodes.get(0).story();
+        story.save("pve-root-ca.pem", "its own").cutOff().save("pve-root-ca.pem", "the cluster's");
+        story.takeOver();
+
+        List<Period> periods = nodes.get(0).tab().periods();
+
+        assertEquals(1, periods.size());
+        assertTrue(periods.get(0).after() > 0, periods::toString);
+    }
+
+    @Test
+    void shouldBeginWithTheBaseOnceRetentionHasDeletedChanges() throws IOException {
+        addNode("x.x");
+        ClusterStory story = nodes.get(0).story();
+        story.makeBase();
+        story.view().close();
+
+        story.dropHistory();
+
+        try (HistoryView view = story.view()) {
+            assertEquals(
+                    List.of("not recorded before 2024-11-22 15:02:00 Z"),
+                    view.coverage().gaps().stream().map(gap -> gap.words(ZoneOffset.UTC)).toList());
+        }
+    }
+
+    @Test
+    void shouldShowAtTheShellAlsoAGapThatLeftNoDifference() throws IOException {
+        addNode("xx");
+        ClusterStory story = nodes.get(0).story();
+        story.cutOff().save("user.cfg", "acl:1:/:carol@pve:Administrator:\n").delete("user.cfg");
+        story.later(ClusterStory.VIM).takeOver();
+        String data = "--data-dir=" + story.data.path();
+
+        List<String> lines = CommandRun.of("history", data).out().lines().toList();
+
+        assertEquals(4, lines.size(), lines::toString);
+        assertTrue(lines.get(3).matches(".* history +not recorded from .* to .*"), lines::toString);
+        assertEquals(
+                2, CommandRun.of("history", "--json", "--objects", data).out().lines().count());
+    }
+
+    private static Instant minute(int edit) {
+        return START.plusSeconds(60L * edit);
+    }
+
+    /** Adds a node that has seen the edits with an x. */
+    private void addNode(String seen) throws IOException {
+        TabStory node = TabStory.in(Files.createTempDirectory(directory, "node"));
+        nodes.add(node);
+        ClusterStory story = node.story();
+        for (int edit = 0; edit < seen.length(); edit++) {
+            if (seen.startsWith(".", edit) && !seen.startsWith(".", edit - 1)) {
+                story.cutOff();
+            }
+            story.at(minute(edit)).by(ClusterStory.worker("user" + edit + "@pve", ""));
+            story.save(TabStory.WEB, "cores: " + edit + "\n");
+            if (seen.startsWith(".x", edit)) {
+                story.takeOver();
+            }
+        }
+    }
+
+    /** All pages of the guest's tab, each from the node to which the routes would forward. */
+    private String trail(int limit, long since) throws IOException {
+        List<List<Period>> periods = new ArrayList<>();
+        for (TabStory node : nodes) {
+            periods.add(node.tab().periods());
+        }
+        List<String> marks = new ArrayList<>();
+        long cursor = 0;
+        int source = covering(periods, Coverage.OPEN);
+        do {
+            List<List<Period>> others = new ArrayList<>(periods);
+            others.remove(source);
+            TabChanges page =
+                    page(
+                            source,
+                            cursor,
+                            limit,
+                            since,
+                            others.stream().flatMap(List::stream).toList());
+            marks.addAll(marks(page));
+            cursor = page.older();
+            if (cursor > PageBounds.VERSION_MARK) {
+                source = covering(periods, cursor - PageBounds.VERSION_MARK);
+            }
+        } while (cursor != 0 && marks.size() < 100);
+        return String.join(" ", marks);
+    }
+
+    private static int covering(List<List<Period>> periods, long version) {
+        Period longest =
+                periods.stream()
+                        .flatMap(List::stream)
+                        .filter(period -> period.after() < version && version <= period.last())
+                        .min(Comparator.comparingLong(Period::after))
+                        .orElseThrow();
+        return periods.stream().map(own -> own.contains(longest)).toList().indexOf(true);
+    }
+
+    private TabChanges page(int node, long cursor, int limit, long since, List<Period> elsewhere)
+            throws IOException {
+        TabQuery query = new TabQuery(100, "", "", "", since, 0, cursor, false, limit);
+        return nodes.get(node).tab().changes(new TabRequests.ListChanges(USER, query, elsewhere));
+    }
+
+    private static List<String> marks(TabChanges page) {
+        return page.changes().stream().map(TabGapsTest::mark).toList();
+    }
+
+    private static String mark(Row row) {
+        if (row.number() == 0) {
+            long minute = (row.time() - START.getEpochSecond()) / 60;
+            return row.summary().startsWith("not recorded from") ? "(" + minute + ")" : "(start)";
+        }
+        return row.user().isEmpty()
+                ? "T"
+                : row.settings().stream()
+                        .filter(setting -> setting.name().equals("cores"))
+                        .findFirst()
+                        .orElseThrow()
+                        .after();
+    }
+}
