@@ -14,7 +14,8 @@ use Jpmxcfs::Daemon;
 my $SECONDS_MAX = 5;
 
 # The keys live in the memory of the cluster file system only. An older daemon gives no periods, which removes theirs.
-PVE::Cluster::broadcast_node_kv($Jpmxcfs::Daemon::PERIODS_KEY, $ARGV[0]);
+# One that has stopped while this script started must not be announced again.
+PVE::Cluster::broadcast_node_kv($Jpmxcfs::Daemon::PERIODS_KEY, Jpmxcfs::Daemon::is_here() ? $ARGV[0] : undef);
 PVE::Cluster::broadcast_node_kv($Jpmxcfs::Daemon::STATUS_KEY, time);
 
 my $address = PVE::APIServer::Utils::read_proxy_config('pveproxy')->{LISTEN_IP} // '127.0.0.1';

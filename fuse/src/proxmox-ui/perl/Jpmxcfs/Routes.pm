@@ -166,7 +166,8 @@ sub changes {
     );
     my @others = grep { $_ ne PVE::INotify::nodename() } recording_nodes();
     my @elsewhere = map { +{ %$_{qw(after last endMillis)} } } periods_of(@others);
-    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', user => $user, query => \%query, elsewhere => \@elsewhere });
+    my %request = (user => $user, query => \%query, elsewhere => \@elsewhere);
+    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', %request });
 }
 
 sub add_route {
