@@ -308,8 +308,15 @@
     grid.query("gridcolumn[isFolded]").forEach((folded) => folded.setHidden(isNarrow));
   }
 
-  async function showBlame(path, source) {
+  // A value that is older than the first node's period gets its author from the nodes of the older rows.
+  async function showBlame(path, source, rows) {
     const { settings } = await askHistory(`${path}/blame`, source ? { source } : {});
+    for (const other of new Set(rows.map((row) => row.data.source).filter((node) => node !== source))) {
+      const named = (await askHistory(`${path}/blame`, { source: other })).settings.filter((line) => line.user);
+      for (const line of settings.filter((one) => !one.user)) {
+        Object.assign(line, named.find((one) => one.name === line.name && one.value === line.value));
+      }
+    }
     const grid = {
       xtype: "grid",
       bufferedRenderer: false,
@@ -438,7 +445,7 @@
       loadOlder: () => load(older),
       undo: () => previewUndo(grid.getSelection()[0].data, reload).catch(report),
       save: () => save().catch(report),
-      blame: () => showBlame(path, newestSource).catch(report),
+      blame: () => showBlame(path, newestSource, grid.getStore().getRange()).catch(report),
       findings: () => showFindings(newestSource).catch(report),
     };
   }

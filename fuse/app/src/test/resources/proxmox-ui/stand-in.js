@@ -41,6 +41,7 @@ class Grid {
   down(selector) { return this.controls.find((control) => `#${control.itemId}` === selector); }
   setLoading() {}
   getStore() { return this; }
+  getRange() { return this.rows.map((data) => ({ data })); }
   getSelection() { return this.selected; }
 
   loadData(rows, isMore) {
@@ -107,6 +108,7 @@ Object.assign(window, {
     },
   },
   Proxmox: {
+    NodeName: "node1",
     Utils: {
       API2Request({ method, url, params, success, failure }) {
         log(`${method} ${url} ${new URLSearchParams(params)}`.trim());

@@ -78,8 +78,10 @@
     { name: "cores", value: "2", number: 0, changeName: "", time: 0, user: "" },
   ];
   await step("blame", [{ settings: blame }], () => grid.press("blame"));
-  await step("filter, without a daemon", [{ status: 503, message: HTML }], () => grid.type("user", "bob"));
-  await step("without the package on the other node", [{ status: 501, message: "no" }], () => grid.press("reload"));
+  await step("filter, without a daemon", Array(2).fill({ status: 503, message: HTML }), () => grid.type("user", "bob"));
+  await step("without the package on the other node", Array(2).fill({ status: 501, message: "no" }), () =>
+    grid.press("reload"),
+  );
   const text = [{ name: "comment", before: 'a "b",\nGröße 🙂' }];
   const formulas = { ...undoable, user: "=1+1", node: "@n", object: " -2", summary: "\t+3", settings: text };
   await step("CSV of all pages", [page(7, formulas), page(5), page(0, creation)], () => grid.press("save"));
@@ -88,5 +90,17 @@
     grid = panel({ id: "root" }).open("jpmxcfs-history");
   });
   await step("findings", [{ findings: [{ place: HTML, text: HTML }] }], () => grid.press("findings"));
+  const ofNode3 = { ...page(0, undoable), source: "node3" };
+  const dead = { status: 503, message: "dead" };
+  await step("the chosen node is dead, and another continues", [dead, page(2 ** 52 + 9), ofNode3], () => {
+    grid = panel({ type: "qemu", vmid: 100 }).open("jpmxcfs-history");
+  });
+  await step("blame from both", [{ settings: [blame[1]] }, { settings: [{ ...blame[1], user: "bob" }] }], () =>
+    grid.press("blame"),
+  );
+  await step("undo on the node of the row", [conflict], () => {
+    grid.select(0);
+    grid.press("undo");
+  });
   log(`images: ${document.images.length}`);
 })();
