@@ -122,6 +122,10 @@ final class ChangeGrouping {
             contacts.add(Contact.INTERLEAVED);
         }
         files.forEach(file -> contacts.addAll(contacts(change, file)));
+        if (files.stream().anyMatch(file -> beginsNextSave(change, step, file))) {
+            contacts.add(Contact.NEXT_SAVE);
+        }
+        boolean setsTime = next.mutation() instanceof Mutation.SetMtime;
         return new GroupingRule.Facts(
                 change.by,
                 change.request,
@@ -129,6 +133,7 @@ final class ChangeGrouping {
                 step.request(),
                 change.origin == next.origin(),
                 pauseSeconds(change, step),
+                setsTime ? 0 : step.seconds() - change.firstSeconds,
                 contacts);
     }
 
@@ -165,6 +170,42 @@ final class ChangeGrouping {
             contacts.add(Contact.SAME_FILE);
         }
         return contacts;
+    }
+
+    private boolean beginsNextSave(OpenChange change, Next step, FileStep file) {
+        Entry next = step.entry();
+        PathState left = change.paths.get(file.path());
+        // One request of Proxmox saves a guest twice, and without authors nothing else joins them.
+        boolean mayBeOneRequest = !next.by().isKnown() && GuestPath.parse(file.path()) != null;
+        if (left == null || file.isUnchanged() || mayBeOneRequest) {
+            return false;
+        }
+        boolean isTemporary =
+                change.createdPaths.contains(file.path()) && !FileStep.isRead(file.path());
+        if (left == PathState.MOVED_AWAY) {
+            return isTemporary; // its name is used again
+        }
+        if (!file.after().state().exists()) {
+            return file.sizeBefore() > 0 && !isTemporary;
+        }
+        long keptBytes = keptBytes(next.mutation());
+        if (next.by().pid() == change.by.pid()) { // it may overwrite the file piece by piece
+            return keptBytes == 0 && file.sizeBefore() > 0;
+        }
+        OpenChange own = newestOf(new ProcessId(next.origin(), next.by().pid()));
+        return keptBytes < file.sizeBefore()
+                || (file.sizeBefore() > 0
+                        && own != null
+                        && own.paths.containsKey(file.path())
+                        && pauseSeconds(own, step) <= HistoryView.PAUSE_SECONDS_MAX);
+    }
+
+    /** How much of the beginning of a file a mutation leaves as it is. */
+    private static long keptBytes(Mutation mutation) {
+        if (mutation instanceof Mutation.Write write) {
+            return write.offset();
+        }
+        return mutation instanceof Mutation.Truncate truncate ? truncate.size() : 0;
     }
 
     private static boolean isBackup(OpenChange change, FileStep file) {

@@ -38,7 +38,7 @@ final class ChangeRecorder {
         grouping = new ChangeGrouping();
         List<OpenChange> newestFirst =
                 database.list(
-                        "SELECT %s, c.request, c.seconds FROM %s ORDER BY c.number DESC LIMIT ?"
+                        "SELECT %s, c.request, c.seconds, c.first_seconds FROM %s ORDER BY c.number DESC LIMIT ?"
                                 .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
                         this::reopened,
                         ChangeGrouping.OPEN_MAX);
@@ -68,16 +68,23 @@ final class ChangeRecorder {
     private OpenChange reopened(DerivedDatabase.Row row) throws IOException {
         ChangeHead head = ChangeReader.head(row);
         OpenChange change =
-                new OpenChange(head.firstIndex(), head.origin(), head.takeover().isPresent());
+                new OpenChange(
+                        head.firstIndex(),
+                        head.origin(),
+                        head.takeover().isPresent(),
+                        row.number(ChangeReader.HEAD_COLUMN_COUNT + 3));
         change.number = head.number();
         change.by = head.by();
         change.timeMillis = head.timeMillis();
         change.request = new RequestId(row.number(ChangeReader.HEAD_COLUMN_COUNT + 1));
         change.seconds = row.number(ChangeReader.HEAD_COLUMN_COUNT + 2);
         database.visit(
-                "SELECT p.path, f.now, f.is_opaque FROM files f JOIN paths p ON p.id = f.path WHERE f.change = ?",
+                "SELECT p.path, f.now, f.is_opaque, f.was FROM files f JOIN paths p ON p.id = f.path WHERE f.change = ?",
                 file -> {
-                    change.leave(file.text(1), PathState.ofCode(file.number(2)));
+                    change.leave(
+                            file.text(1),
+                            PathState.ofCode(file.number(4)),
+                            PathState.ofCode(file.number(2)));
                     if (file.flag(3)) {
                         change.opaquePaths.add(file.text(1));
                     }
@@ -147,7 +154,8 @@ final class ChangeRecorder {
                                 new OpenChange(
                                         entry.index(),
                                         entry.origin(),
-                                        step.takeover().isPresent()));
+                                        step.takeover().isPresent(),
+                                        step.seconds()));
         change.number = entry.index();
         change.timeMillis = entry.timeMillis();
         boolean setsTime = entry.mutation() instanceof Mutation.SetMtime;
@@ -159,7 +167,7 @@ final class ChangeRecorder {
             database.run("DELETE FROM change_log WHERE id = ?", change.id);
         }
         database.run(
-                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                 change.id,
                 change.number,
                 entry.timeMillis(),
@@ -169,7 +177,8 @@ final class ChangeRecorder {
                 change.by.apiRequest(),
                 change.request.code(),
                 step.takeover().map(StepReader.Takeover::reason).orElse(null),
-                change.seconds);
+                change.seconds,
+                change.firstSeconds);
         database.run(
                 "INSERT INTO steps VALUES (?, ?, ?, ?)",
                 entry.index(),
@@ -215,7 +224,7 @@ final class ChangeRecorder {
                 objects.record(files, new Cause(change.number, Optional.of(change)));
         for (FileStep file : files) {
             record(change, file, lives.getOrDefault(file.path(), Life.NONE));
-            change.leave(file.path(), file.after().state());
+            change.leave(file.path(), file.before().state(), file.after().state());
         }
     }
 

@@ -16,7 +16,12 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  *     saved as it was
  */
 record FileStep(
-        String path, Version before, Version after, Optional<String> source, boolean isUnchanged) {
+        String path,
+        Version before,
+        Version after,
+        Optional<String> source,
+        boolean isUnchanged,
+        int sizeBefore) {
     /**
      * A path at one moment.
      *

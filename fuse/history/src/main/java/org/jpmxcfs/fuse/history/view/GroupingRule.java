@@ -56,7 +56,13 @@ enum GroupingRule {
                             && (facts.hasRequest() || Programs.isCommand(facts.first()))),
 
     /** A task may be begun by a worker, and finished by another process. */
-    LOCKED_GUEST(true, facts -> facts.mayBeSameAction() && facts.has(Contact.LOCKED)),
+    LOCKED_GUEST(
+            true,
+            facts -> facts.mayBeSameAction() && facts.has(Contact.LOCKED) && facts.mayBeTask()),
+    /** A change shows only its result, so a value that came and went would be hidden. */
+    NEXT_SAVE(false, facts -> facts.has(Contact.NEXT_SAVE)),
+    /** A script may append to a file for ever. */
+    TOO_LONG(false, facts -> facts.ageSeconds() > GroupingRule.SAVE_SECONDS_MAX),
 
     /** An editor renames the file, and then creates it again. */
     REWRITE(
@@ -73,6 +79,8 @@ enum GroupingRule {
 
     UNRELATED(false, facts -> true);
 
+    private static final long SAVE_SECONDS_MAX = 5;
+
     /** How the files of a step relate to those of a change. */
     enum Contact {
         /** Another change has touched a file of both since, or the guest at a path is another. */
@@ -83,6 +91,8 @@ enum GroupingRule {
         MOVED_AWAY,
         /** Both touch one file, and the step destroys no guest by it. */
         SAME_FILE,
+        /** The step discards what the change has written, or its process is amid another change. */
+        NEXT_SAVE,
         /** The change has written one plain file; the step gives a file beside it a longer name. */
         BACKUP
     }
@@ -92,6 +102,7 @@ enum GroupingRule {
      *
      * @param first the author of the change, with a request only if that is a task
      * @param pauseSeconds since the change's last step; not negative
+     * @param ageSeconds since the change's first step
      */
     record Facts(
             Author first,
@@ -100,6 +111,7 @@ enum GroupingRule {
             RequestId nextRequest,
             boolean isSameNode,
             long pauseSeconds,
+            long ageSeconds,
             Set<Contact> contacts) {
         boolean has(Contact contact) {
             return contacts.contains(contact);
@@ -131,6 +143,11 @@ enum GroupingRule {
             return (first.apiUser().isEmpty() || first.apiUser().equals(next.apiUser()))
                     && (!first.isKnown() || first.person() == next.person())
                     && (!hasTask() || isSameRequest());
+        }
+
+        boolean mayBeTask() {
+            return Stream.of(first, next)
+                    .anyMatch(by -> !by.isKnown() || Programs.isAnyOfProxmox(by));
         }
 
         boolean isByOneHand() {

@@ -21,6 +21,12 @@ final class OpenChange {
     final int origin;
     final boolean isTakeover;
 
+    /** The time of its first step, by {@link StepReader.Step#seconds}. */
+    final long firstSeconds;
+
+    /** The paths that it touched, and at which there was nothing before it. */
+    final Set<String> createdPaths = new HashSet<>();
+
     /** What it has left at each path that it touched; {@link #leave} adds to it. */
     final Map<String, PathState> paths = new HashMap<>();
 
@@ -47,15 +53,18 @@ final class OpenChange {
 
     RequestId request = RequestId.NONE;
 
-    OpenChange(long id, int origin, boolean isTakeover) {
+    OpenChange(long id, int origin, boolean isTakeover, long firstSeconds) {
+        this.firstSeconds = firstSeconds;
         this.id = id;
         this.origin = origin;
         this.isTakeover = isTakeover;
     }
 
-    /** Notes what it has left at a path. */
-    void leave(String path, PathState state) {
-        paths.put(path, state);
+    /** Notes what it has found at a path, and what it has left there. */
+    void leave(String path, PathState before, PathState state) {
+        if (paths.put(path, state) == null && !before.exists()) {
+            createdPaths.add(path);
+        }
         GuestPath guest = GuestPath.parse(path);
         if (guest == null) {
             return;

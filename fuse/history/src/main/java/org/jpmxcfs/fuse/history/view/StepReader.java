@@ -68,9 +68,9 @@ final class StepReader {
     }
 
     /** A path before it is read. Only files that the view reads have their content here. */
-    private record Found(PathState state, Optional<Content> content) {
-        static final Found NOTHING = new Found(PathState.NOTHING, Optional.empty());
-        static final Found MOVED_AWAY = new Found(PathState.MOVED_AWAY, Optional.empty());
+    private record Found(PathState state, int size, Optional<Content> content) {
+        static final Found NOTHING = new Found(PathState.NOTHING, 0, Optional.empty());
+        static final Found MOVED_AWAY = new Found(PathState.MOVED_AWAY, 0, Optional.empty());
     }
 
     private final Replayer replayer;
@@ -146,7 +146,8 @@ final class StepReader {
                                         read(place, before.get(place)),
                                         read(place, after),
                                         source,
-                                        isUnchanged));
+                                        isUnchanged,
+                                        before.get(place).size()));
                     }
                     return files;
                 };
@@ -232,7 +233,13 @@ final class StepReader {
     }
 
     private FileStep between(String path, Found before, Found after) {
-        return new FileStep(path, read(path, before), read(path, after), Optional.empty(), false);
+        return new FileStep(
+                path,
+                read(path, before),
+                read(path, after),
+                Optional.empty(),
+                false,
+                before.size());
     }
 
     private Version read(String path, Found found) {
@@ -256,10 +263,11 @@ final class StepReader {
             return Found.NOTHING;
         }
         if (node.isDirectory()) {
-            return new Found(PathState.DIRECTORY, Optional.empty());
+            return new Found(PathState.DIRECTORY, 0, Optional.empty());
         }
         return new Found(
                 PathState.FILE,
+                node.size(),
                 FileStep.isRead(path) ? Optional.of(content(node)) : Optional.empty());
     }
 

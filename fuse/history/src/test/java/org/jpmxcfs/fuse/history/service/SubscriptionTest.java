@@ -47,9 +47,9 @@ class SubscriptionTest {
 
     @Test
     void shouldDeliverASaveOnceAfterItsPause() throws IOException {
-        story.later(ClusterStory.VIM).edit(DB, "512", "1024");
+        story.later(ClusterStory.VIM).write(DB, "");
         assertEquals(List.of(), linesAfter(1));
-        story.edit(DB, "1024", "2048");
+        story.write(DB, "name: db\nmemory: 2048\n");
 
         assertEquals(List.of(), linesAfter(1));
         assertEquals(List.of("vm 103 db: memory 512 -> 2048"), linesAfter(1));

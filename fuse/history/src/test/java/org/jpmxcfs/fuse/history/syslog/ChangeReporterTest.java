@@ -92,7 +92,7 @@ class ChangeReporterTest {
         // when
         node.makeDirectory("ha");
         node.write("ha/manager_status", "{}");
-        node.write("storage.cfg", "dir: a\n");
+        node.write("storage.cfg", "");
         node.write("storage.cfg", "dir: b\n");
         node.write("ha/manager_status", "{ }");
 

@@ -36,7 +36,10 @@ class GroupingRuleTest {
         "pveum/1/0//, pveum/2/0//, true, 1, SAME_FILE, UNRELATED",
         "pvedaemon/1/0//, task UPID:/2/0/ann/qmclone 9, true, 30, LOCKED, LOCKED_GUEST",
         "?, ?, true, 600, LOCKED, LOCKED_GUEST",
-        "task UPID:/1/0/ann/qmigrate 9, qm/2/0//, true, 60, LOCKED, UNRELATED",
+        "task UPID:/1/0/ann/qmigrate 9, qm/2/0//, true, 4, LOCKED, UNRELATED",
+        "vim/1/1000//, vim/2/1000//, true, 3, LOCKED, UNRELATED",
+        "bash/1/1000//, bash/1/1000//, true, 0, NEXT_SAVE, NEXT_SAVE",
+        "bash/1/1000//, bash/1/1000//, true, 6, SAME_FILE, TOO_LONG",
         "vim/1/1000//, vim/1/1000//, true, 1, MOVED_AWAY, REWRITE",
         "vim/1/1000//, vim/1/1000//, true, 3, MOVED_AWAY, UNRELATED",
         "bash/1/1000//, cat/2/1000//, true, 1, SAME_FILE, SAME_SAVE",
@@ -52,7 +55,7 @@ class GroupingRuleTest {
             long seconds,
             Contact contact,
             GroupingRule rule) {
-        OpenChange change = new OpenChange(1, 0, false);
+        OpenChange change = new OpenChange(1, 0, false, 0);
         change.attributeTo(author(first), RequestId.of(author(first)));
 
         GroupingRule.Facts facts =
@@ -62,6 +65,7 @@ class GroupingRuleTest {
                         author(next),
                         RequestId.of(author(next)),
                         isSameNode,
+                        seconds,
                         seconds,
                         contact == null ? Set.of() : Set.of(contact));
 

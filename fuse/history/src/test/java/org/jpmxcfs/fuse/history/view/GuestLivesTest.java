@@ -252,7 +252,8 @@ class GuestLivesTest {
                                 ? FileStep.Version.read(path, PathState.NOTHING, Optional.empty())
                                 : FileStep.Version.read(
                                         path, PathState.FILE, Optional.of(Names.toBytes(text)));
-        return new FileStep(path, read.apply(before), read.apply(after), Optional.empty(), false);
+        return new FileStep(
+                path, read.apply(before), read.apply(after), Optional.empty(), false, 0);
     }
 
     private static Author undo(long number) {
