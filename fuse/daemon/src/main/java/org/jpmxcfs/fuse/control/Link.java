@@ -101,21 +101,23 @@ public final class Link {
         }
     }
 
-    private static byte[] limited(byte[] reply) {
-        return reply.length <= REPLY_BYTES_MAX
-                ? reply
-                : refusal("the reply has more than %d MiB".formatted(REPLY_BYTES_MAX >> 20), "");
+    /** The peer always gets a reply, since it may wait without a time limit. */
+    private byte[] limited(byte[] reply) {
+        if (reply.length > REPLY_BYTES_MAX) {
+            return refusal("the reply has more than %d MiB".formatted(REPLY_BYTES_MAX >> 20), "");
+        }
+        return hasRoomFor(reply) ? reply : refusal("too many replies are waiting", "try it again");
+    }
+
+    private boolean hasRoomFor(byte[] line) {
+        return unsentBytes.get() + line.length <= UNSENT_BYTES_MAX;
     }
 
     private static byte[] refusal(String reason, String remedy) {
         return WireFormat.encodeRefusal(new RefusedException(reason, remedy));
     }
 
-    /** Queues a message. If too much is queued, it is dropped, and its request times out. */
     private void send(long number, byte[] line) {
-        if (unsentBytes.get() + line.length > UNSENT_BYTES_MAX) {
-            return;
-        }
         unsentBytes.addAndGet(line.length);
         try {
             sender.execute(() -> write(number, line));
@@ -149,6 +151,9 @@ public final class Link {
 
     /** As {@link #ask}, for the line of a request. Returns the line of the reply. */
     public byte[] relay(byte[] request, Duration limit) throws IOException {
+        if (!hasRoomFor(request)) {
+            throw new SocketTimeoutException(peer + " does not read its requests");
+        }
         CompletableFuture<byte[]> reply = exchange(request);
         try {
             return reply.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -164,7 +169,10 @@ public final class Link {
         }
     }
 
-    /** Sends a request without waiting. The result has no time limit, but fails with the link. */
+    /**
+     * Sends a request without waiting, also if much is queued; so a caller has one pending at most.
+     * The result has no time limit, but fails with the link.
+     */
     public <R extends Record> CompletableFuture<R> askLater(Request<R> request) {
         return exchange(WireFormat.encode(request))
                 .thenCompose(

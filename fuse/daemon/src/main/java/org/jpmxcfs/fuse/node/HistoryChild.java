@@ -24,6 +24,7 @@ final class HistoryChild {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryChild.class);
 
     private static final int OUT_OF_MEMORY = 3; // of -XX:+ExitOnOutOfMemoryError
+    private static final long CHECK_MINUTES_MAX = 10;
     private static final int SIGNALLED = 128;
     private static final Duration END_WITHIN = Duration.ofSeconds(1);
 
@@ -110,9 +111,12 @@ final class HistoryChild {
         return checked.refresh(new LinkRequests.Check(), wait);
     }
 
-    /** Why the last check has failed; empty if it has not. */
+    /** Why the last check has failed or is overdue; empty if neither. */
     String checkTrouble() {
-        return checked.trouble;
+        long minutes = TimeUnit.NANOSECONDS.toMinutes(checked.pendingNanos());
+        return minutes < CHECK_MINUTES_MAX
+                ? checked.trouble
+                : "no result for %d minutes".formatted(minutes);
     }
 
     <R extends Record> R ask(Request<R> request) throws IOException {

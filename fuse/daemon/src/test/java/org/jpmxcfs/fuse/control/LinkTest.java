@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.status.ChangeTimes;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.RefusedException;
@@ -87,6 +88,24 @@ class LinkTest {
                     SocketTimeoutException.class,
                     () -> daemon.relay(moreThanAPipeHolds, Duration.ZERO));
         }
+    }
+
+    @Test
+    void shouldAnswerARequestWithoutTimeLimitThatFoundTheQueueFull() throws Exception {
+        childHandlers.carryOut(LinkRequests.Stop.class, request -> {});
+        for (int size = 1 << 20; size > 0; size /= 2) {
+            byte[] filler = new byte[size];
+            for (int i = 0; i < (size == 1 << 20 ? 17 : 2); i++) {
+                assertThrows(
+                        SocketTimeoutException.class, () -> daemon.relay(filler, Duration.ZERO));
+            }
+        }
+
+        CompletableFuture<Request.Done> pending = daemon.askLater(new LinkRequests.Stop());
+        DaemonThreads.create("child", child::receive).start();
+
+        // The child may refuse it as one of too many.
+        assertTrue(pending.handle((done, refusal) -> true).get(1, TimeUnit.MINUTES));
     }
 
     @Test
