@@ -21,6 +21,8 @@ import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Formats changes as messages of RFC 5424. Their structured data has the fields of {@code watch
@@ -34,6 +36,8 @@ import org.jpmxcfs.materializer.history.PathChange;
  * @param gaps those of the history, each of which is named with its last takeover
  */
 record ChangeMessage(String nodeName, long pid, boolean isForJournal, List<Coverage.Gap> gaps) {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeMessage.class);
+
     private static final int FACILITY_AUTHPRIV = 10 << 3;
     private static final int SEVERITY_WARNING = 4;
     private static final int SEVERITY_NOTICE = 5;
@@ -53,6 +57,18 @@ record ChangeMessage(String nodeName, long pid, boolean isForJournal, List<Cover
 
     /** The messages of a change: one, unless it has very many files. */
     List<String> of(Change change, LiveHistory steps) throws IOException {
+        try {
+            return describe(change, steps);
+        } catch (RuntimeException | StackOverflowError defect) {
+            LOG.warn(
+                    "change {} cannot be described; please report it",
+                    change.head().number(),
+                    defect);
+            return List.of(undescribed(change.head()));
+        }
+    }
+
+    private List<String> describe(Change change, LiveHistory steps) throws IOException {
         ChangeHead head = change.head();
         NodeNames nodes = steps.nodes();
         if (head.takeover().isPresent()) {
@@ -129,6 +145,19 @@ record ChangeMessage(String nodeName, long pid, boolean isForJournal, List<Cover
                 + element("gap", fields)
                 + " changes of entries %d to %d were not reported: the journal no longer has them"
                         .formatted(firstIndex, lastIndex);
+    }
+
+    /** The message about a change on which the code has failed. */
+    private String undescribed(ChangeHead head) {
+        ObjectNode fields =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("index", head.number())
+                        .put("firstIndex", head.firstIndex());
+        return header(SEVERITY_WARNING, head.timeMillis(), "change")
+                + element("change", fields)
+                + " change %d by %s cannot be described; see 'jpmxcfs history --steps'"
+                        .formatted(head.number(), head.author());
     }
 
     private String header(int severity, long timeMillis, String kind) {

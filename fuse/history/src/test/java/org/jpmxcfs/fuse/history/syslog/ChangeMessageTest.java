@@ -61,6 +61,30 @@ class ChangeMessageTest {
     }
 
     @Test
+    void shouldSendAPlainMessageIfTheCodeFailsOnAChange() throws IOException {
+        ChangeHead head =
+                new ChangeHead(
+                        9,
+                        Optional.empty(),
+                        8,
+                        1_234,
+                        0,
+                        "0",
+                        ALICE,
+                        Optional.empty(),
+                        Optional.empty());
+
+        List<String> messages =
+                new ChangeMessage("node1", 12, true, List.of()).of(new Change(head, List.of()), null);
+
+        assertEquals(
+                List.of(
+                        "<84>jpmxcfs[12]: [change@32473 index=\"9\" firstIndex=\"8\"] change 9 by"
+                                + " alice@pve cannot be described; see 'jpmxcfs history --steps'"),
+                messages);
+    }
+
+    @Test
     void shouldBeginForTheJournalAsSyslogDoes() {
         String message = message("a.conf", true);
 
