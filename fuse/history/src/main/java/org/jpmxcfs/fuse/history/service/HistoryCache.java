@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -19,10 +20,14 @@ import org.slf4j.LoggerFactory;
  * is mostly followed by others, which then need not read the entries after the index again.
  *
  * <p>Any thread may use it. Queries run one at a time, so the memory of past states is that of one
- * query. A query that would wait too long is refused.
+ * query. A query that would wait too long is refused. One that may wait for another program gets a
+ * reader {@linkplain #readApart of its own}.
  */
 final class HistoryCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryCache.class);
+
+    /** Each may hold a whole past state in memory. */
+    private static final int OWN_READERS_MAX = 2;
 
     /**
      * The limits of time and memory.
@@ -42,6 +47,7 @@ final class HistoryCache implements AutoCloseable {
     private final Limits limits;
     private final BackgroundTask expiry;
     private final ReentrantLock lock = new ReentrantLock(true);
+    private final Semaphore ownReaders = new Semaphore(OWN_READERS_MAX, true);
 
     // Guarded by the lock.
     private OpenPast past; // null while it is closed
@@ -67,7 +73,7 @@ final class HistoryCache implements AutoCloseable {
 
     /** Answers from the journal up to the present. The query must not call this again. */
     <T> T read(OpenPast.Query<T> query) throws IOException {
-        acquire();
+        acquire(lock::tryLock);
         boolean isReusable = false;
         try {
             LiveHistory history = advance();
@@ -83,9 +89,25 @@ final class HistoryCache implements AutoCloseable {
         }
     }
 
-    private void acquire() throws HistoryUnavailableException {
+    /** As {@link #read}, for a query that may wait for Proxmox. It delays no other kind. */
+    <T> T readApart(OpenPast.Query<T> query) throws IOException {
+        acquire(ownReaders::tryAcquire);
+        try (OpenPast own = OpenPast.upTo(data, appliedIndex.getAsLong())) {
+            own.journal().unlock();
+            return query.of(own);
+        } finally {
+            ownReaders.release();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Turn {
+        boolean await(long time, TimeUnit unit) throws InterruptedException;
+    }
+
+    private void acquire(Turn turn) throws HistoryUnavailableException {
         try {
-            if (lock.tryLock(limits.queued().toNanos(), TimeUnit.NANOSECONDS)) {
+            if (turn.await(limits.queued().toNanos(), TimeUnit.NANOSECONDS)) {
                 return;
             }
         } catch (InterruptedException stopping) {

@@ -237,8 +237,9 @@ public final class HistoryReader implements AutoCloseable {
     public UndoPlan planUndo(RestorationTarget target, UndoOptions options, UndoChoice choice)
             throws IOException {
         HistoryView changes = view();
-        return readPast(
-                past -> choice.plan(new UndoPlanner(changes, past, target, progress, options)));
+        OpenPast.Query<UndoPlan> planning =
+                past -> choice.plan(new UndoPlanner(changes, past, target, progress, options));
+        return target.api().isPresent() ? readApart(planning) : readPast(planning);
     }
 
     /** Plans to restore a path as of an entry. If exact, files that were created since then go. */
@@ -246,7 +247,7 @@ public final class HistoryReader implements AutoCloseable {
             String path, long index, RestorationTarget target, boolean isExact) throws IOException {
         // The view is opened only if a guest is to be overwritten.
         GuestLives lives = (id, entry) -> view().guests().isSame(id, entry);
-        return readPast(
+        return readApart(
                 past ->
                         RestorationPlan.of(
                                 past, path, Moment.after(index), target, isExact, lives, progress));
@@ -264,7 +265,8 @@ public final class HistoryReader implements AutoCloseable {
 
     /**
      * Answers from the journal, which has at least the entries of a view that was opened before.
-     * The query must not close the journal, keep it, or read it again by this reader.
+     * The query must not close the journal, keep it, or read it again by this reader. Others wait
+     * for it, so it must run no program.
      */
     public <T> T readPast(OpenPast.Query<T> query) throws IOException {
         Optional<HistoryCache> cache = service.cache();
@@ -278,6 +280,12 @@ public final class HistoryReader implements AutoCloseable {
             ownPast = OpenPast.of(service.data());
         }
         return query.of(ownPast);
+    }
+
+    /** As {@link #readPast}, for a query that may wait for Proxmox or for the view. */
+    private <T> T readApart(OpenPast.Query<T> query) throws IOException {
+        Optional<HistoryCache> cache = service.cache();
+        return cache.isPresent() ? cache.get().readApart(query) : readPast(query);
     }
 
     /** As {@link #readPast}, with the steps of all files: for released JSON and {@code --steps}. */
