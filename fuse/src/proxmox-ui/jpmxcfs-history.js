@@ -149,8 +149,8 @@
         if (error.status !== BUSY || tries === BUSY_TRIES) {
           throw error;
         }
+        onRetry?.(error);
       }
-      onRetry?.();
       await pause();
     }
   }
@@ -421,7 +421,7 @@
     async function load(before) {
       const thisLoad = ++newestLoad;
       const isWanted = () => !grid.destroyed && thisLoad === newestLoad;
-      const onRetry = () => isWanted() && showNotes(["Waiting for the history..."]);
+      const onRetry = (error) => isWanted() && showNotes([`Waiting: ${error.message}`]);
       grid.down("#older").setDisabled(true);
       const page = await nextPage(before, onRetry).catch((error) => ({ error }));
       if (!isWanted()) {

@@ -31,6 +31,11 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathFactory;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.JournalFollower;
+import org.jpmxcfs.fuse.history.view.ViewKeeper;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -232,6 +237,62 @@ class ArchitectureTest {
                         access -> isIn(access.getTargetOwner(), "fuse.history.legacy"),
                         "fuse.history.legacy"),
                 "new code asks the view");
+    }
+
+    /** Everybody else gets values from a {@code HistoryReader}, or the view from one of these. */
+    @Test
+    void shouldLetOnlyTheseReachTheView() {
+        assertEquals(
+                Set.of(
+                        "BlameCommand",
+                        "ChangeListing",
+                        "ChangeReporter",
+                        "CheckCommand",
+                        "Digest",
+                        "HistoryCommand",
+                        "HistoryTab",
+                        "PullCommand",
+                        "QueryCommand",
+                        "StepJson",
+                        "UndoCommand",
+                        "ViewEndpoints"),
+                usersOf(calls(HistoryReader.class, "view"), "fuse.history.service"),
+                "add the question to HistoryReader");
+    }
+
+    @Test
+    void shouldLetOnlyTheServiceOpenOrWriteTheView() {
+        assertEquals(
+                Set.of("HistoryService"),
+                usersOf(
+                        calls(HistoryView.class, "of|ofStopped|temporary")
+                                .or(calls(ViewKeeper.class, ".*"))
+                                .or(calls(JournalFollower.class, "<init>"))
+                                .or(calls(DerivedDatabase.class, "toRead|toWrite")),
+                        "fuse.history.view"));
+    }
+
+    /** Their queries hold the lock of the only cached reader, so they must run no program. */
+    @Test
+    void shouldLetOnlyTheseReadThePastUnderTheLock() {
+        assertEquals(
+                Set.of(
+                        "ChangeListing",
+                        "ChangeReporter",
+                        "CheckCommand",
+                        "Feed",
+                        "HistoryCommand",
+                        "HistoryEndpoints",
+                        "HistoryServices",
+                        "RestoreCommand",
+                        "TreeEndpoints"),
+                usersOf(calls(HistoryReader.class, "readPast|readSteps"), "fuse.history.service"),
+                "add the question to HistoryReader");
+    }
+
+    private static Predicate<JavaAccess<?>> calls(Class<?> owner, String names) {
+        return access ->
+                access.getTargetOwner().isEquivalentTo(owner) && access.getName().matches(names);
     }
 
     /** The top-level classes outside a package that make such an access. */

@@ -1,5 +1,7 @@
 package org.jpmxcfs.materializer.history;
 
+import java.util.function.Supplier;
+
 /** Receives the progress of a long operation. */
 @FunctionalInterface
 public interface ProgressListener {
@@ -7,4 +9,7 @@ public interface ProgressListener {
 
     /** {@code done} of {@code all} entries were read. Called for each entry, so it must be fast. */
     void advance(long done, long all);
+
+    /** The operation waits for another one, which the text describes. Called repeatedly. */
+    default void waitFor(Supplier<String> text) {}
 }

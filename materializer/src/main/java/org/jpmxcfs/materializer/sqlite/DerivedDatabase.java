@@ -16,6 +16,8 @@ import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteConnectionConfig;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /**
  * A connection to a database that is derived from the journal, and so may be deleted at any time.
@@ -252,6 +254,9 @@ public final class DerivedDatabase implements AutoCloseable {
         try {
             return call.run();
         } catch (SQLException e) {
+            if (e.getErrorCode() == SQLiteErrorCode.SQLITE_CONSTRAINT.code) {
+                throw new IllegalStateException(e); // a defect of the owner, not of the file
+            }
             throw failure(e);
         }
     }
@@ -259,8 +264,15 @@ public final class DerivedDatabase implements AutoCloseable {
     /** Translates an error of this connection, and notes whether it shows damage. */
     StoreException failure(SQLException cause) {
         StoreException failure = StoreException.of(file, cause);
-        isDamaged |= failure.reason() == StoreException.Reason.DAMAGED;
+        // A read falls short if the file was truncated, or its log deleted.
+        isDamaged |=
+                failure.reason() == StoreException.Reason.DAMAGED
+                        || hasCode(cause, SQLiteErrorCode.SQLITE_IOERR_SHORT_READ);
         return failure;
+    }
+
+    private static boolean hasCode(SQLException cause, SQLiteErrorCode code) {
+        return cause instanceof SQLiteException sqlite && sqlite.getResultCode() == code;
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.history.git.baseline.BaselineMonitor;
 import org.jpmxcfs.fuse.history.mail.DailyMail;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
+import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
@@ -40,7 +41,7 @@ final class HistoryServices {
     private final Path place;
     private final DaemonClient daemon;
     private final Handlers handlers;
-    private final TreeCopy tree;
+    private final JournalFollower tree;
     private final SequencedFiles files;
     private final HistoryService.Resident history;
     private final TreeCheck findings;
@@ -60,10 +61,11 @@ final class HistoryServices {
         this.daemon = daemon;
         this.handlers = handlers;
         DataDirectory data = new DataDirectory(Path.of(settings.dataDir()));
-        tree = new TreeCopy(data, daemon::appliedIndex);
-        files = new SequencedFiles(tree, daemon::submit);
+
         history =
                 HistoryService.resident(data, daemon::appliedIndex, daemon::hasLastingChangeAfter);
+        tree = history.tree();
+        files = new SequencedFiles(tree, daemon::submit);
         findings = new TreeCheck(tree, settings.nodeName());
 
         LinkRequests.Options options = settings.options();
@@ -201,6 +203,7 @@ final class HistoryServices {
         }
         return new LinkRequests.Report(
                 history.viewTrouble(),
+                history.defectCount(),
                 tabWatch.warning().orElse(""),
                 baselineStatus.orElse(null),
                 reporter.map(ChangeReporter::status).orElse(null),

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.history.mail.DailyMail;
 import org.jpmxcfs.fuse.history.mail.MailLedger;
 import org.jpmxcfs.fuse.history.mail.Sendmail;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
 
@@ -20,7 +21,7 @@ record MailSource(
         LinkRequests.Begin settings,
         DaemonClient daemon,
         HistoryService history,
-        TreeCopy tree,
+        JournalFollower tree,
         TreeCheck check)
         implements DailyMail.Source {
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -81,7 +82,7 @@ public record HistoryTab(
     public List<Coverage.Period> periods() throws IOException {
         try {
             return read(ANNOUNCEMENT_MAX, reader -> reader.view().coverage().periods());
-        } catch (RefusedException cannotAnswer) {
+        } catch (RefusedException | StartingException cannotAnswer) {
             return List.of();
         }
     }
@@ -133,6 +134,8 @@ public record HistoryTab(
         }
         try {
             return history.read(limit, query);
+        } catch (HistoryUnavailableException.Behind behind) {
+            throw new StartingException("on %s, %s".formatted(node, behind.getMessage()));
         } catch (HistoryUnavailableException unavailable) {
             throw new RefusedException(
                     "the history on %s cannot answer now: %s"

@@ -63,10 +63,12 @@ public final class LinkRequests {
      * The history's part of the node's status. A service is null unless its option was given.
      *
      * @param viewTrouble why the view does not follow the journal; empty if it does
+     * @param defectCount the entries that the view shows by lines, because the code failed on them
      * @param tabTrouble why Proxmox does not show the History tab; empty if it does
      */
     public record Report(
             String viewTrouble,
+            long defectCount,
             String tabTrouble,
             NodeStatus.Baseline baseline,
             NodeStatus.Audit audit,

@@ -2,11 +2,15 @@ package org.jpmxcfs.fuse.control;
 
 import org.jpmxcfs.log.util.UserException;
 
-/** Refuses a request because the history process is starting. The client may repeat it at once. */
+/** The history process is starting or catching up. The client may repeat its request at once. */
 public final class StartingException extends UserException {
     private static final long serialVersionUID = 1L;
 
     public StartingException() {
-        super("the history process is starting");
+        this("the history process is starting");
+    }
+
+    public StartingException(String reason) {
+        super(reason);
     }
 }

@@ -120,6 +120,9 @@ final class WireFormat {
         JsonNode json = StatusJson.parse(line);
         if (json.has(REFUSAL)) {
             Refused refused = StatusJson.read(json.get(REFUSAL), Refused.class);
+            if (Boolean.TRUE.equals(refused.retry())) {
+                throw new StartingException(refused.reason());
+            }
             throw new RefusedException(refused.reason(), refused.remedy());
         }
         return StatusJson.read(json.path(RESULT), resultType(request));

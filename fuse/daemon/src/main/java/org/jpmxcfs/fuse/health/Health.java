@@ -10,10 +10,10 @@ import java.util.List;
  */
 public record Health(HealthReport.Level level, List<HealthReport.Finding> reasons) {
     /** The verdict with a further reason. */
-    public Health withWarning(String text) {
+    public Health with(HealthReport.Level severity, String text) {
         HealthReport report = new HealthReport();
         reasons.forEach(reason -> report.add(reason.level(), reason.text()));
-        report.add(HealthReport.Level.WARNING, text);
+        report.add(severity, text);
         return report.verdict();
     }
 }

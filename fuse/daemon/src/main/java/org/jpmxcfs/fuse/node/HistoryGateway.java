@@ -147,7 +147,7 @@ final class HistoryGateway implements AutoCloseable {
     /** Passes these requests of the daemon's socket on. */
     void addRelays(Handlers socket) {
         socket.relay("run", this::run);
-        socket.relay("update-view", this::updateView);
+        socket.relay("update-view", line -> relay(line, VIEW_WITHIN));
         for (String name : List.of("tab-changes", "tab-blame", "tab-undo", "tab-findings")) {
             socket.relay(name, line -> supervisor.relay(line, BRIEFLY));
         }
@@ -155,14 +155,6 @@ final class HistoryGateway implements AutoCloseable {
 
     private byte[] relay(byte[] line, Duration limit) throws IOException {
         return supervisor.require(limit).relay(line, limit);
-    }
-
-    /** Starts no process: a command that already has its own Java can update the view itself. */
-    private byte[] updateView(byte[] line) throws IOException {
-        if (!supervisor.isRunning()) {
-            throw new RefusedException("the history process does not run", "");
-        }
-        return relay(line, VIEW_WITHIN);
     }
 
     private byte[] run(byte[] line) throws IOException {
@@ -198,6 +190,7 @@ final class HistoryGateway implements AutoCloseable {
         NodeConfig.Services wanted = config.services();
         return new Report(
                 "",
+                0,
                 "",
                 wanted.baseline()
                         .map(path -> new NodeStatus.Baseline(path.toString(), null, trouble))
@@ -211,14 +204,10 @@ final class HistoryGateway implements AutoCloseable {
                         .orElse(null));
     }
 
-    /** The number of findings of {@code check}, within some seconds; 0 before the first result. */
-    long countFindings() {
+    /** The number of findings of {@code check}, within some seconds; empty before a result. */
+    Optional<Long> countFindings() {
         supervisor.awaitStart(CHECK_WITHIN);
-        return supervisor
-                .ready()
-                .flatMap(child -> child.check(CHECK_WITHIN))
-                .map(Checked::count)
-                .orElse(0L);
+        return supervisor.ready().flatMap(child -> child.check(CHECK_WITHIN)).map(Checked::count);
     }
 
     /** Why the last check has failed, if it has. */

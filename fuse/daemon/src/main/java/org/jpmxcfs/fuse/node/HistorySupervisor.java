@@ -166,11 +166,6 @@ final class HistorySupervisor implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toSeconds(nanos);
     }
 
-    /** Whether a process exists. It may still be starting. */
-    boolean isRunning() {
-        return child.isPresent();
-    }
-
     /** The process, if it has started and has not ended. It may be frozen. */
     Optional<HistoryChild> ready() {
         return child.filter(running -> running.isReady() && !running.hasEnded());

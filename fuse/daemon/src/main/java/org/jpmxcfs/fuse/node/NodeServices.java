@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
+import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.http.MetricsServer;
 import org.jpmxcfs.fuse.http.RetriedServer;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
@@ -265,11 +266,27 @@ final class NodeServices extends NodePart {
 
     private Health health() {
         history.report(Duration.ZERO); // first, so that a freeze shows after the next wait
-        long findings = history.countFindings();
+        Optional<Long> findings = history.countFindings();
         LinkRequests.Report report = history.report(REPORT_WITHIN);
-        Health health = HealthCheck.of(status(report), isOfSystem(), storage.files(null), findings);
-        health = history.checkTrouble().map(health::withWarning).orElse(health);
-        return report.tabTrouble().isEmpty() ? health : health.withWarning(report.tabTrouble());
+        Health health =
+                HealthCheck.of(
+                        status(report), isOfSystem(), storage.files(null), findings.orElse(0L));
+        Optional<String> checkTrouble = history.checkTrouble();
+        if (checkTrouble.isPresent()) {
+            health = health.with(Level.WARNING, checkTrouble.get());
+        } else if (findings.isEmpty()) {
+            health = health.with(Level.OK, "the configuration is not checked yet");
+        }
+        if (report.defectCount() > 0) { // it has no remedy, so it raises no alarm
+            health =
+                    health.with(
+                            Level.OK,
+                            "entries that the history shows only by lines: %d; please report the errors in the log"
+                                    .formatted(report.defectCount()));
+        }
+        return report.tabTrouble().isEmpty()
+                ? health
+                : health.with(Level.WARNING, report.tabTrouble());
     }
 
     private boolean isOfSystem() {

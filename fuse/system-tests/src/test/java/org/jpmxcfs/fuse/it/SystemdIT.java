@@ -93,8 +93,8 @@ class SystemdIT {
 
     private void watchAndBackUp() {
         Until.holds(
-                "the metrics are served, which start after the mount",
-                () -> !run("jpmxcfs", "health").out().contains("not started yet"));
+                "the metrics are served and the tree is checked, which follow the mount",
+                () -> !run("jpmxcfs", "health").out().contains(" yet"));
         assertEquals("OK: serving\n", run("jpmxcfs", "health").out());
         String mounts = run("jpmxcfs", "status").requireSuccess().out();
         assertTrue(mounts.contains("/etc/pve") && mounts.contains("serving"), mounts);

@@ -7,11 +7,14 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.fuse.status.ViewProgress;
 
 /** Finds the history for a command, whether its node runs or not. */
 public final class NodeHistory {
@@ -49,7 +52,7 @@ public final class NodeHistory {
                 : read(data, progress, history -> history.resolve(moment));
     }
 
-    /** The daemon of a data directory, if it answers and is of a version that has the view. */
+    /** The daemon of a data directory, if it answers and can keep the view. */
     private static Optional<HistoryView.Daemon> daemonOf(DataDirectory data) {
         Optional<Path> point = DataDirLock.mountPoint(data);
         if (point.isEmpty()) {
@@ -57,15 +60,28 @@ public final class NodeHistory {
         }
         try {
             LiveMount mount = LiveMount.at(point.get());
+            NodeStatus status = mount.status();
+            NodeStatus.HistoryProcess process = status.historyProcess();
+            boolean hasFailed =
+                    process != null && process.processId() == 0 && !process.trouble().isEmpty();
             boolean hasView =
-                    mount.status().journal() != null
-                            && mount.status().journal().viewTrouble() != null
+                    status.journal() != null
+                            && status.journal().viewTrouble() != null
                             && Files.isSameFile(mount.data().path(), data.path());
-            return hasView
-                    ? Optional.of(() -> mount.ask(new Request.UpdateView()))
-                    : Optional.empty();
+            return hasView && !hasFailed ? Optional.of(() -> update(mount)) : Optional.empty();
         } catch (IOException deadOrHung) {
             return Optional.empty();
+        }
+    }
+
+    /** Each try waits some seconds, and the daemon ends a process that never gets ready. */
+    private static ViewProgress update(LiveMount mount) throws IOException {
+        while (true) {
+            try {
+                return mount.ask(new Request.UpdateView());
+            } catch (StartingException starting) {
+                // Ask again.
+            }
         }
     }
 }

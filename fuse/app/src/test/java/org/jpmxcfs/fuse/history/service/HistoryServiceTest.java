@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.service;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,12 +17,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.undo.UndoOptions;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.AfterEach;
@@ -117,10 +124,62 @@ class HistoryServiceTest {
                                                 Subject.OfPath.EVERYTHING, story.lastIndex())));
     }
 
+    @Test
+    void shouldAnswerAfterTheLogOfTheViewWasDeleted() throws IOException {
+        story.later(ClusterStory.VIM).save("notes.txt", "text");
+        lines(resident);
+
+        Files.delete(Path.of(story.data.view() + "-wal"));
+
+        assertEquals(LINES, lines(resident));
+        assertRebuilt();
+    }
+
+    @Test
+    void shouldSayWhatAQueryWaitsForInsteadOfUsingUpItsTime() {
+        try (HistoryService.Resident stalled =
+                HistoryService.resident(story.data, story::lastIndex, index -> false)) {
+            IOException refusal =
+                    assertThrows(
+                            HistoryUnavailableException.Behind.class,
+                            () -> stalled.read(Duration.ofMillis(20), HistoryReader::view));
+
+            assertEquals("the view of the history is being opened", refusal.getMessage());
+        }
+    }
+
+    @Test
+    void shouldAnswerOtherQueriesWhileAPlanWaitsForProxmox() throws IOException {
+        ProxmoxApi api = new ProxmoxApi(directory.resolve("pvesh"));
+        RestorationTarget target = new RestorationTarget(resident.tree().files(), Optional.of(api));
+        HistoryReader.UndoChoice waiting =
+                undo -> {
+                    FutureTask<Long> other =
+                            new FutureTask<>(
+                                    () ->
+                                            resident.read(
+                                                    ProgressListener.NONE,
+                                                    it -> it.indexAt(Moment.after(1))));
+                    DaemonThreads.create("other", other).start();
+                    throw new IOException("entry " + assertDoesNotThrow(() -> other.get()));
+                };
+
+        IOException answer =
+                assertThrows(
+                        IOException.class,
+                        () ->
+                                resident.read(
+                                        ProgressListener.NONE,
+                                        it ->
+                                                it.planUndo(
+                                                        target, new UndoOptions(false), waiting)));
+
+        assertEquals("entry 1", answer.getMessage());
+    }
+
     private void assertRebuilt() throws IOException {
         assertTrue(
-                troubles.stream().anyMatch(text -> text.contains("is being rebuilt")),
-                troubles::toString);
+                troubles.stream().anyMatch(text -> text.startsWith("it is ")), troubles::toString);
         assertEquals(LINES, lines(resident));
         assertEquals("", resident.viewTrouble());
     }

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.history.view.ViewKeeper;
 import org.jpmxcfs.fuse.status.ViewProgress;
-import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
@@ -34,8 +34,33 @@ public abstract sealed class HistoryService {
         void to(HistoryReader history) throws IOException;
     }
 
+    /** Carries a refusal past code that handles I/O errors. */
     private static final class Timeout extends RuntimeException {
         private static final long serialVersionUID = 1L;
+
+        Timeout(HistoryUnavailableException refusal) {
+            super(refusal);
+        }
+    }
+
+    /** Ends a query after a time limit, and a wait for the view early enough to say so. */
+    private record Deadline(Duration limit, long startNanos) implements ProgressListener {
+        @Override
+        public void advance(long done, long all) {
+            if (System.nanoTime() - startNanos > limit.toNanos()) {
+                throw new Timeout(
+                        new HistoryUnavailableException(
+                                "the answer would take longer than %d s; ask for less"
+                                        .formatted(limit.toSeconds())));
+            }
+        }
+
+        @Override
+        public void waitFor(Supplier<String> text) {
+            if (System.nanoTime() - startNanos > limit.toNanos() / 3 * 2) {
+                throw new Timeout(new HistoryUnavailableException.Behind(text.get()));
+            }
+        }
     }
 
     private final DataDirectory data;
@@ -95,19 +120,10 @@ public abstract sealed class HistoryService {
 
     /** Runs a query for a client that does not wait longer than a limit. */
     public final <T> T read(Duration limit, Query<T> query) throws IOException {
-        long startNanos = System.nanoTime();
         try {
-            return read(
-                    (done, all) -> {
-                        if (System.nanoTime() - startNanos > limit.toNanos()) {
-                            throw new Timeout();
-                        }
-                    },
-                    query);
+            return read(new Deadline(limit, System.nanoTime()), query);
         } catch (Timeout late) {
-            throw new HistoryUnavailableException(
-                    "the answer would take longer than %d s; ask for less"
-                            .formatted(limit.toSeconds()));
+            throw (HistoryUnavailableException) late.getCause();
         }
     }
 
@@ -129,6 +145,7 @@ public abstract sealed class HistoryService {
 
     /** The history of a running node. It keeps the view up to date. */
     public static final class Resident extends HistoryService implements AutoCloseable {
+        private final JournalFollower follower;
         private final ViewKeeper keeper;
         private final HistoryCache cache;
 
@@ -137,7 +154,8 @@ public abstract sealed class HistoryService {
                 LongSupplier appliedIndex,
                 LongPredicate hasLastingChangeAfter) {
             super(data);
-            keeper = new ViewKeeper(data, appliedIndex, hasLastingChangeAfter);
+            follower = new JournalFollower(data, appliedIndex);
+            keeper = new ViewKeeper(data, follower, appliedIndex, hasLastingChangeAfter);
             cache = new HistoryCache(data, appliedIndex, HistoryCache.Limits.DEFAULT);
         }
 
@@ -148,7 +166,17 @@ public abstract sealed class HistoryService {
 
         /** Advances the view for a command, which polls until it has caught up. */
         public ViewProgress updateView() throws UserException {
-            return keeper.update();
+            return keeper.update(ProgressListener.NONE);
+        }
+
+        /** The present tree. */
+        public JournalFollower tree() {
+            return follower;
+        }
+
+        /** The entries that the view shows by lines, because the code has failed on them. */
+        public long defectCount() {
+            return keeper.defectCount();
         }
 
         /** Why the view does not follow the journal; empty if it does. */
@@ -193,10 +221,8 @@ public abstract sealed class HistoryService {
             }
             try {
                 return HistoryView.of(data(), running.get(), progress);
-            } catch (RefusedException notMaintained) {
-                return HistoryView.ofStopped(data(), progress); // 'health' says why
             } catch (IOException unusable) {
-                // The stored view is left to its writer, which may be of another version.
+                // The stored view is left to its writer, and 'health' says what is wrong.
                 return HistoryView.temporary(data(), progress);
             }
         }

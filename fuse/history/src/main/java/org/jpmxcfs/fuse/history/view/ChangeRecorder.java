@@ -2,12 +2,16 @@ package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
+import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.history.view.GuestRecorder.Life;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
 import org.jpmxcfs.log.model.Author;
@@ -16,9 +20,19 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Writes steps to the view, each as a new change or as a part of a recent one. */
+/**
+ * Writes steps to the view, each as a new change or as a part of a recent one.
+ *
+ * <p>No content stops it. If the code fails on a file, that is recorded as a file with lines, and
+ * the entry is counted as a defect.
+ */
 final class ChangeRecorder {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeRecorder.class);
+
+    private final RecentVersions versions = new RecentVersions();
     private final DerivedDatabase database;
     private final ViewIds ids;
     private final ObjectRecorder objects;
@@ -128,7 +142,7 @@ final class ChangeRecorder {
     /** Records the state that the journal begins with. */
     void recordBase(List<StepReader.Part> parts, long index) throws IOException {
         for (StepReader.Part part : parts) {
-            objects.record(part.read(), new Cause(index, Optional.empty()));
+            record(parse(part, index), new Cause(index, Optional.empty()));
         }
     }
 
@@ -142,8 +156,8 @@ final class ChangeRecorder {
         List<StepReader.Part> parts = step.parts();
         Optional<OpenChange> continued = Optional.empty();
         if (step.takeover().isEmpty()) {
-            List<FileStep> files = parts.get(0).read();
-            parts = List.of(() -> files); // parsed only once
+            List<FileStep> files = parse(parts.get(0), entry.index());
+            parts = List.of(parser -> files); // parsed only once
             continued =
                     grouping.continuedBy(
                             new ChangeGrouping.Next(entry, request, step.seconds(), files));
@@ -196,8 +210,8 @@ final class ChangeRecorder {
         }
         List<String> paths = new ArrayList<>();
         for (StepReader.Part part : parts) {
-            List<FileStep> files = part.read();
-            record(change, files);
+            List<FileStep> files = parse(part, entry.index());
+            record(files, new Cause(entry.index(), Optional.of(change)));
             files.forEach(file -> paths.add(file.path()));
         }
         grouping.add(change, paths);
@@ -214,18 +228,109 @@ final class ChangeRecorder {
                 entry.mutation());
     }
 
-    private void record(OpenChange change, List<FileStep> files) throws IOException {
-        for (FileStep file : files) {
-            if (file.isOpaque() && !file.isUnchanged() && change.opaquePaths.add(file.path())) {
-                unlist(change, file.path());
+    private List<FileStep> parse(StepReader.Part part, long entry) throws IOException {
+        Map<String, Throwable> failures = new HashMap<>();
+        List<FileStep> files =
+                part.read(
+                        (path, found) -> {
+                            try {
+                                return found.content()
+                                        .map(content -> versions.ofFile(path, content.toBytes()))
+                                        .orElseGet(
+                                                () ->
+                                                        Version.read(
+                                                                path,
+                                                                found.state(),
+                                                                Optional.empty()));
+                            } catch (RuntimeException | StackOverflowError defect) {
+                                failures.put(path, defect);
+                                return Version.unread(found.state());
+                            }
+                        });
+        for (Map.Entry<String, Throwable> failure : failures.entrySet()) {
+            noteDefect(entry, failure.getKey(), failure.getValue());
+        }
+        return files;
+    }
+
+    private void record(List<FileStep> parsed, Cause cause) throws IOException {
+        List<FileStep> files = new ArrayList<>();
+        for (FileStep file : parsed) {
+            files.add(
+                    takeStale(file.path())
+                            ? file.withVersions(Version.unread(file.before().state()), file.after())
+                            : file);
+        }
+        Optional<Map<String, Life>> lives = recordObjects(files, cause);
+        if (lives.isEmpty()) {
+            files.replaceAll(
+                    file ->
+                            file.withVersions(
+                                    Version.unread(file.before().state()),
+                                    Version.unread(file.after().state())));
+            lives = recordObjects(files, cause); // a guest may have come, gone or moved
+        }
+        if (cause.change().isPresent()) {
+            OpenChange change = cause.change().get();
+            for (FileStep file : files) {
+                record(change, file, lives.orElse(Map.of()).getOrDefault(file.path(), Life.NONE));
+                change.leave(file.path(), file.before().state(), file.after().state());
             }
         }
-        Map<String, Life> lives =
-                objects.record(files, new Cause(change.number, Optional.of(change)));
-        for (FileStep file : files) {
-            record(change, file, lives.getOrDefault(file.path(), Life.NONE));
-            change.leave(file.path(), file.before().state(), file.after().state());
+    }
+
+    /** Empty after a defect, which leaves the objects as they were. */
+    private Optional<Map<String, Life>> recordObjects(List<FileStep> files, Cause cause)
+            throws IOException {
+        if (cause.change().isPresent()) {
+            OpenChange change = cause.change().get();
+            for (FileStep file : files) {
+                if (file.isOpaque() && !file.isUnchanged() && change.opaquePaths.add(file.path())) {
+                    unlist(change, file.path());
+                }
+            }
         }
+        Optional<Map<String, Life>> lives = Optional.empty();
+        database.run("SAVEPOINT objects");
+        try {
+            lives = Optional.of(objects.record(files, cause));
+        } catch (RuntimeException | StackOverflowError defect) {
+            database.run("ROLLBACK TO objects");
+            ids.forget();
+            for (FileStep file : files) {
+                noteDefect(cause.entry(), file.path(), defect);
+            }
+        }
+        database.run("RELEASE objects");
+        return lives;
+    }
+
+    /** The log has no message of the defect, which may quote a secret. */
+    private void noteDefect(long entry, String path, Throwable defect) throws IOException {
+        LOG.warn(
+                "entry {} of {} is shown by lines; please report it: {} at {}",
+                entry,
+                Printable.path(path),
+                defect.getClass().getName(),
+                Stream.of(defect.getStackTrace()).limit(5).toList());
+        database.run("INSERT OR IGNORE INTO defects VALUES (?, ?, 1)", entry, path);
+    }
+
+    /**
+     * Whether the view may lack the last version of a file, so that it must be compared in full.
+     */
+    private boolean takeStale(String path) throws IOException {
+        boolean isStale =
+                database.number("SELECT 1 FROM defects WHERE path = ? AND is_stale", path) != 0;
+        if (isStale) {
+            database.run("UPDATE defects SET is_stale = 0 WHERE path = ? AND is_stale", path);
+        }
+        return isStale;
+    }
+
+    /** The entries that are shown by lines because the code has failed on them. */
+    long countDefects() throws IOException {
+        return database.number("SELECT count(DISTINCT entry) FROM defects");
     }
 
     /** A change has the author of its last step, but keeps a task, and a user once it has one. */

@@ -33,6 +33,10 @@ record FileStep(
             PathState state,
             Optional<ObjectFile> file,
             Optional<Map<ObjectKey, ConfigObject>> objects) {
+        static Version unread(PathState state) {
+            return new Version(state, Optional.empty(), Optional.empty());
+        }
+
         static Version read(String path, PathState state, Optional<byte[]> content) {
             Optional<EntryFile> form = EntryFile.at(path);
             if (form.isEmpty()) {
@@ -47,6 +51,10 @@ record FileStep(
                     Optional.empty(),
                     entries.map(all -> Map.of(key, new ConfigObject(key, all))));
         }
+    }
+
+    FileStep withVersions(Version earlier, Version later) {
+        return new FileStep(path, earlier, later, source, false, sizeBefore);
     }
 
     /** Whether the view reads the content of a file. */

@@ -108,7 +108,7 @@ public final class HistoryView implements AutoCloseable {
             } else if (Math.min(now.index(), wanted) > reached) {
                 reached = Math.min(now.index(), wanted);
                 movedNanos = System.nanoTime();
-                progress.advance(reached, wanted);
+                progress.waitFor(now::text);
             }
             now = daemon.update();
         }
@@ -117,14 +117,15 @@ public final class HistoryView implements AutoCloseable {
                         .formatted(data.view()));
     }
 
-    /** Empty if the file is missing, damaged, or has not reached a position. */
+    /** Empty if the file is missing, unreadable, or has not reached a position. */
     private static Optional<DerivedDatabase> toRead(Path file, long position) throws IOException {
         try {
             return Files.exists(file)
                     ? ifComplete(DerivedDatabase.toRead(file), file, position)
                     : Optional.empty();
         } catch (StoreException e) {
-            if (e.reason() != StoreException.Reason.DAMAGED) {
+            if (e.reason() != StoreException.Reason.DAMAGED
+                    && e.reason() != StoreException.Reason.FAILED) {
                 throw e;
             }
             return Optional.empty();
@@ -217,7 +218,7 @@ public final class HistoryView implements AutoCloseable {
     private static HistoryView updated(
             DataDirectory data, Path file, ProgressListener progress, RoundCheck check)
             throws IOException {
-        ViewUpdater updater = new ViewUpdater(data, file);
+        ViewUpdater updater = new ViewUpdater(data, file, Optional.empty());
         try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
             EntrySource entries = OpenPast.finalEntries(journal, data);
             long last = entries.lastIndex();

@@ -16,7 +16,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  */
 final class RollbackLog {
     private static final List<String> TABLES =
-            List.of("change_log", "steps", "gaps", "files", "objects", "facts", "edits");
+            List.of("change_log", "steps", "gaps", "files", "objects", "facts", "edits", "defects");
 
     /** The most columns of these tables. */
     private static final int WIDTH = 11;

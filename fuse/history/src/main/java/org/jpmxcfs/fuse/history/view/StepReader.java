@@ -5,32 +5,42 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.RecordPosition;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.GuestPath;
 
-/** Applies entries to a tree of its own, and tells what each did to the files of the view. */
+/** Applies entries to a tree of its own, and tells what each did to the view. One at a time. */
 final class StepReader {
     /**
      * An entry that changed files of the view, or replaced the whole tree.
@@ -59,27 +69,108 @@ final class StepReader {
     record Takeover(String reason, long versionBefore, long fromMillis) {}
 
     /**
+     * An entry that was applied.
+     *
+     * @param fingerprint of the tree after it
+     */
+    record Applied(long index, Optional<Step> step, Optional<LateAuthor> late, String fingerprint) {
+        boolean isEmpty() {
+            return step.isEmpty() && late.isEmpty();
+        }
+    }
+
+    @FunctionalInterface
+    interface Subscriber {
+        void accept(Applied entry) throws IOException;
+    }
+
+    /**
      * Files that are parsed and recorded together, so that a whole tree is never in memory as
-     * objects.
+     * objects. It does not refer to the tree, so another thread may read it later.
      */
     @FunctionalInterface
     interface Part {
-        List<FileStep> read();
+        List<FileStep> read(VersionParser parser);
     }
 
+    @FunctionalInterface
+    interface VersionParser {
+        Version parse(String path, Found found);
+    }
+
+    /** Where the journal has an entry. */
+    private record Bookmark(long index, RecordPosition position) {}
+
     /** A path before it is read. Only files that the view reads have their content here. */
-    private record Found(PathState state, int size, Optional<Content> content) {
+    record Found(PathState state, int size, Optional<Content> content) {
         static final Found NOTHING = new Found(PathState.NOTHING, 0, Optional.empty());
         static final Found MOVED_AWAY = new Found(PathState.MOVED_AWAY, 0, Optional.empty());
     }
 
     private final Replayer replayer;
     private final Tree tree;
-    private final RecentVersions versions = new RecentVersions();
+    private volatile Bookmark bookmark = new Bookmark(0, null);
 
-    StepReader(Replayer replayer) {
-        this.replayer = replayer;
-        this.tree = replayer.tree();
+    /** Begins after an entry. It reads the contents up to there from the timeline, on demand. */
+    StepReader(Timeline timeline, long index) throws IOException {
+        replayer = timeline.at(index, ProgressListener.NONE);
+        replayer.close(); // only its reader; each call of read brings entries of its own
+        tree = replayer.tree();
+    }
+
+    Tree tree() {
+        return tree;
+    }
+
+    /** Spares a journal the search for its end from the start of its segment. Any thread. */
+    void guide(ReadOnlyJournal journal) throws IOException {
+        Bookmark known = bookmark;
+        if (known.position() != null) {
+            journal.searchEndFrom(known.index(), known.position());
+        }
+    }
+
+    /** Applies entries up to {@code last}; after the first, only until {@code shouldStop}. */
+    void read(EntrySource entries, long last, Subscriber subscriber, BooleanSupplier shouldStop)
+            throws IOException {
+        long index = tree.appliedIndex();
+        if (index >= last) {
+            return;
+        }
+        RecordPosition place = bookmark.position();
+        boolean isNear = place != null && entries.holds(index, place);
+        try (JournalReader reader = entries.reader(index + 1, isNear ? place : null)) {
+            do {
+                Entry entry = reader.next();
+                if (entry == null) {
+                    throw new UserException("the journal ends before entry " + last);
+                }
+                Optional<Step> step = apply(entry);
+                subscriber.accept(
+                        new Applied(entry.index(), step, LateAuthor.of(entry), fingerprint()));
+            } while (tree.appliedIndex() < last && !shouldStop.getAsBoolean());
+            bookmark = new Bookmark(tree.appliedIndex(), reader.position());
+        }
+        replayer.handOver();
+    }
+
+    /** Loads all contents, so that the tree needs no open file, and any thread can read it. */
+    void loadContents() throws IOException {
+        // In the order of the journal, so that each part of it is decompressed once.
+        tree.entries().stream()
+                .sorted(Comparator.comparingLong(Attributes::version))
+                .forEach(node -> tree.content(node.inode()));
+        replayer.handOver();
+    }
+
+    String fingerprint() {
+        return tree.version()
+                + " "
+                + tree.root().mtime()
+                + " "
+                + tree.nodeCount()
+                + " "
+                + tree.totalBytes();
     }
 
     /** All files of the present tree, as if they had just been created. */
@@ -90,7 +181,7 @@ final class StepReader {
     }
 
     /** A part for each guest, with both paths if it moved, and then one for each other path. */
-    private List<Part> parts(
+    private static List<Part> parts(
             Collection<String> paths, Map<String, Found> before, Map<String, Found> after) {
         Map<Long, List<String>> ofGuests = new LinkedHashMap<>();
         List<List<String>> others = new ArrayList<>();
@@ -102,14 +193,24 @@ final class StepReader {
                 ofGuests.computeIfAbsent(guest.id(), id -> new ArrayList<>()).add(path);
             }
         }
-        Function<String, FileStep> read =
-                path -> between(path, before.getOrDefault(path, Found.NOTHING), after.get(path));
+        BiFunction<VersionParser, String, FileStep> read =
+                (parser, path) ->
+                        between(
+                                parser,
+                                path,
+                                before.getOrDefault(path, Found.NOTHING),
+                                after.get(path));
         return Stream.concat(ofGuests.values().stream(), others.stream())
-                .<Part>map(part -> () -> part.stream().map(read).toList())
+                .<Part>map(
+                        part ->
+                                parser ->
+                                        part.stream()
+                                                .map(path -> read.apply(parser, path))
+                                                .toList())
                 .toList();
     }
 
-    Optional<Step> apply(Entry entry) throws IOException {
+    private Optional<Step> apply(Entry entry) throws IOException {
         if (entry.mutation() instanceof Transfer.Committed) {
             return applyTakeover(entry);
         }
@@ -135,16 +236,22 @@ final class StepReader {
         Optional<String> source = Optional.of(change.path()).filter(path -> isMoved);
         Found after = find(place);
         Part part =
-                () -> {
+                parser -> {
                     List<FileStep> files = new ArrayList<>();
                     source.ifPresent(
-                            path -> files.add(between(path, before.get(path), Found.MOVED_AWAY)));
+                            path ->
+                                    files.add(
+                                            between(
+                                                    parser,
+                                                    path,
+                                                    before.get(path),
+                                                    Found.MOVED_AWAY)));
                     if (before.containsKey(place)) {
                         files.add(
                                 new FileStep(
                                         place,
-                                        read(place, before.get(place)),
-                                        read(place, after),
+                                        parser.parse(place, before.get(place)),
+                                        parser.parse(place, after),
                                         source,
                                         isUnchanged,
                                         before.get(place).size()));
@@ -232,20 +339,14 @@ final class StepReader {
         return file == null || file.isDirectory() ? new byte[0] : content(file).toBytes();
     }
 
-    private FileStep between(String path, Found before, Found after) {
+    private static FileStep between(VersionParser parser, String path, Found before, Found after) {
         return new FileStep(
                 path,
-                read(path, before),
-                read(path, after),
+                parser.parse(path, before),
+                parser.parse(path, after),
                 Optional.empty(),
                 false,
                 before.size());
-    }
-
-    private Version read(String path, Found found) {
-        return found.content()
-                .map(content -> versions.ofFile(path, content.toBytes()))
-                .orElseGet(() -> Version.read(path, found.state(), Optional.empty()));
     }
 
     private Map<String, Found> findAll() throws IOException {

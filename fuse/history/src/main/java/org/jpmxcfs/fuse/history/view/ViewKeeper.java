@@ -41,7 +41,7 @@ public final class ViewKeeper implements AutoCloseable {
     private static final long EPHEMERAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long LAG_NANOS_MAX = TimeUnit.MINUTES.toNanos(30);
+    private static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
 
     /** One transaction. Shorter ones would write the same pages more often during a build. */
@@ -60,6 +60,9 @@ public final class ViewKeeper implements AutoCloseable {
      */
     private record Round(long question, long index, long storedIndex, String failure) {}
 
+    /** Work that has begun: since when, and up to which entry. */
+    private record Lag(long sinceNanos, long lastIndex) {}
+
     private final DataDirectory data;
 
     private final LongSupplier appliedIndex;
@@ -77,8 +80,8 @@ public final class ViewKeeper implements AutoCloseable {
                             LOG.warn("the view of the history is not kept up to date: {}", reason));
     private final AtomicLong questions = new AtomicLong();
     private volatile Round newest = new Round(0, 0, 0, "");
-    private volatile long currentNanos = System.nanoTime(); // when it last reached the end
-    private volatile boolean isRebuilding;
+    private volatile Optional<Lag> lag = Optional.empty(); // empty once a round has reached its end
+    private long currentNanos = System.nanoTime(); // when that was
 
     /**
      * A keeper that is not started yet.
@@ -88,11 +91,14 @@ public final class ViewKeeper implements AutoCloseable {
      *     changed after an entry
      */
     public ViewKeeper(
-            DataDirectory data, LongSupplier appliedIndex, LongPredicate hasLastingChangeAfter) {
+            DataDirectory data,
+            JournalFollower follower,
+            LongSupplier appliedIndex,
+            LongPredicate hasLastingChangeAfter) {
         this.data = data;
         this.appliedIndex = appliedIndex;
         this.hasLastingChangeAfter = hasLastingChangeAfter;
-        this.updater = new ViewUpdater(data, data.view());
+        this.updater = new ViewUpdater(data, data.view(), Optional.of(follower));
     }
 
     public void start() {
@@ -101,37 +107,48 @@ public final class ViewKeeper implements AutoCloseable {
 
     /** The view with all that is applied now. Any thread. */
     public HistoryView open(ProgressListener progress) throws IOException {
-        return HistoryView.of(data, this::update, progress);
+        return HistoryView.of(data, () -> update(progress), progress);
     }
 
-    /** Hurries the view on, and says how far it is after some seconds at most. Any thread. */
-    public ViewProgress update() throws UserException {
+    /** Wakes the updater, and returns its progress within 3 s. Any thread. */
+    public ViewProgress update(ProgressListener progress) throws UserException {
         long last = appliedIndex.getAsLong();
         long question = questions.incrementAndGet();
         task.wake();
-        Round round = Polling.until(ANSWER_WITHIN, () -> newest, one -> one.question() >= question);
+        Round round =
+                Polling.until(
+                        ANSWER_WITHIN,
+                        () -> {
+                            progress.waitFor(progressTo(last)::text);
+                            return newest;
+                        },
+                        one -> one.question() >= question);
         if (round.question() < question) {
-            return new ViewProgress(round.index(), ViewProgress.UNCHECKED, last);
+            return progressTo(last);
         }
         if (!round.failure().isEmpty()) {
             throw new UserException(round.failure());
         }
-        return new ViewProgress(round.index(), round.storedIndex(), last);
+        return new ViewProgress(updater.base(), round.index(), round.storedIndex(), last);
+    }
+
+    private ViewProgress progressTo(long last) {
+        return new ViewProgress(updater.base(), updater.position(), ViewProgress.UNCHECKED, last);
     }
 
     /** Why the view does not follow the journal; empty if it does. Any thread. */
     public String trouble() {
-        if (isRebuilding && task.trouble().isEmpty()) {
-            return "its file was damaged or deleted, and is being rebuilt from the journal";
-        }
-        long lagNanos = System.nanoTime() - currentNanos;
-        if (!task.trouble().isEmpty() || lagNanos < LAG_NANOS_MAX) {
+        if (!task.trouble().isEmpty()) {
             return task.trouble();
         }
-        return "it has been behind for %d minutes, now by %d entries; the node is too busy"
-                .formatted(
-                        TimeUnit.NANOSECONDS.toMinutes(lagNanos),
-                        appliedIndex.getAsLong() - newest.index());
+        return lag.filter(work -> System.nanoTime() - work.sinceNanos() >= LAG_NANOS_MAX)
+                .map(work -> "it " + progressTo(work.lastIndex()).distance())
+                .orElse("");
+    }
+
+    /** See {@link ChangeRecorder#countDefects}. Any thread. */
+    public long defectCount() {
+        return updater.defectCount();
     }
 
     /** Does what is due, in the calling thread; for a keeper that is not started. */
@@ -145,42 +162,43 @@ public final class ViewKeeper implements AutoCloseable {
         long storedBefore = newest.storedIndex();
         long last = appliedIndex.getAsLong();
         long startNanos = System.nanoTime();
-        ViewProgress progress;
         try {
             boolean isRedacted = isRedactedSinceLastRound();
             if (!isRedacted) { // a redaction deletes the file on purpose
-                noticeLoss();
+                noticeLoss(last);
             }
             if (!isAwaited && !isRedacted && mayWait()) {
+                updater.trySubscribe();
                 return QUIET_NANOS;
             }
+            lag = Optional.of(new Lag(lag.map(Lag::sinceNanos).orElse(startNanos), last));
             try {
-                progress = runRound(last);
+                runRound(last);
             } catch (IOException | RuntimeException outdated) {
                 // Retention or a snapshot has taken away what was open, or the file was damaged.
                 LOG.debug("the view is opened again", outdated);
-                progress = runRound(last);
+                runRound(last);
             }
         } catch (IOException | RuntimeException e) {
             newest = new Round(question, 0, 0, FailureText.of(e));
             throw e;
         }
-        newest = new Round(question, progress.index(), progress.storedIndex(), "");
+        newest = new Round(question, updater.position(), updater.storedPosition(), "");
         long workedNanos = System.nanoTime() - startNanos;
         boolean isBusy = appliedIndex.getAsLong() - last > BUSY_ENTRIES;
         long restNanos = workedNanos * (isBusy ? BUSY_RESTS : 1);
-        if (progress.index() < last) {
+        if (newest.index() < last) {
             return isAwaited ? 0 : restNanos;
         }
         currentNanos = System.nanoTime();
-        isRebuilding = false;
+        lag = Optional.empty();
+        updater.trySubscribe();
         boolean isQuiet = newest.storedIndex() == storedBefore;
         return Math.max(isQuiet ? QUIET_NANOS : LOOK_NANOS, restNanos);
     }
 
     private boolean mayWait() {
-        return newest.failure().isEmpty()
-                && !isRebuilding
+        return lag.isEmpty()
                 && System.nanoTime() - currentNanos < EPHEMERAL_NANOS
                 && !hasLastingChangeAfter.test(newest.index());
     }
@@ -189,24 +207,23 @@ public final class ViewKeeper implements AutoCloseable {
         return file.isPresent() && RedactedEntries.of(data).count() != revision.redactionCount();
     }
 
-    private void noticeLoss() {
+    private void noticeLoss(long last) {
         if (file.isPresent() && !file.get().isInPlace()) {
             LOG.warn("{} was damaged or deleted; it is rebuilt from the journal", data.view());
             file = Optional.empty();
-            isRebuilding = true;
+            lag = Optional.of(new Lag(System.nanoTime() - LAG_NANOS_MAX, last)); // warns at once
         }
     }
 
     /** The journal is open only during a round, and never keeps retention from its segments. */
-    private ViewProgress runRound(long last) throws IOException {
+    private void runRound(long last) throws IOException {
         PastRevision present = PastRevision.of(data);
         if (file.isEmpty() || updater.position() != last || !present.equals(revision)) {
             file = Optional.empty();
             long startNanos = System.nanoTime();
             try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
                 journal.unlock();
-                updater.place()
-                        .ifPresent(place -> journal.searchEndFrom(updater.position(), place));
+                updater.guide(journal);
                 updater.advance(
                         journal.snapshot(last),
                         journal.id(),
@@ -215,7 +232,6 @@ public final class ViewKeeper implements AutoCloseable {
             file = Optional.of(FileIdentity.of(data.view()));
             revision = present;
         }
-        return new ViewProgress(updater.position(), updater.storedPosition(), last);
     }
 
     @Override

@@ -77,6 +77,11 @@ final class ViewSchema {
                 change INTEGER, object INTEGER, key INTEGER, old INTEGER, new INTEGER,
                 old_set_by INTEGER, PRIMARY KEY (change, object, key)) WITHOUT ROWID;
             CREATE INDEX edits_by_key ON edits (key);
+
+            -- The code has failed on a file. Its objects are stale until its next step.
+            CREATE TABLE defects (
+                entry INTEGER, path TEXT, is_stale INTEGER, PRIMARY KEY (entry, path)) WITHOUT ROWID;
+            CREATE INDEX stale_paths ON defects (path) WHERE is_stale;
             """;
 
     private static final List<String> UP_TO_BASE =
@@ -87,6 +92,7 @@ final class ViewSchema {
                     "DELETE FROM files WHERE change <= ?1",
                     "DELETE FROM edits WHERE change <= ?1",
                     "DELETE FROM facts WHERE until <= ?1",
+                    "DELETE FROM defects WHERE entry <= ?1 AND NOT is_stale",
                     "UPDATE state SET base = ?1");
 
     private static final List<String> UNUSED =

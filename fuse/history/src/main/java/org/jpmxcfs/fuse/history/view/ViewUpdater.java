@@ -11,18 +11,14 @@ import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
+import org.jpmxcfs.fuse.history.view.StepReader.Applied;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
 import org.jpmxcfs.log.EntrySource;
-import org.jpmxcfs.log.JournalReader;
-import org.jpmxcfs.log.RecordPosition;
-import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
-import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
-import org.jpmxcfs.materializer.history.ProgressListener;
-import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -33,6 +29,9 @@ import org.jpmxcfs.materializer.tree.Tree;
  *
  * <p>Each transaction ends at an entry and notes it, so the work may stop at any moment. Entries
  * that change nothing in the view cause no write. The updater keeps no segment from being deleted.
+ *
+ * <p>It replays the journal on a tree of its own until it can subscribe to a {@link
+ * JournalFollower}.
  */
 final class ViewUpdater implements AutoCloseable {
     /** What a view was made of. A redaction changes entries that it has read. */
@@ -43,11 +42,11 @@ final class ViewUpdater implements AutoCloseable {
 
     private final DataDirectory data;
     private final Path file;
+    private final Optional<JournalFollower> follower;
 
     // All null while nothing is open.
     private DerivedDatabase database;
-    private Timeline timeline;
-    private Replayer replayer;
+    private Timeline timeline; // also null while it is subscribed
     private StepReader steps;
     private ChangeRecorder recorder;
     private StepWindow window;
@@ -56,22 +55,31 @@ final class ViewUpdater implements AutoCloseable {
     private long firstIndex; // of the journal when it was opened
     private long stored; // the position in the file
     private Map<Integer, String> nodes = Map.of(); // as they are in the file
-    private RecordPosition place; // of the last entry that was read; null if it is unknown
+    private volatile long base;
+    private volatile long position;
+    private volatile long defectCount;
+    private String fingerprint; // of the tree at the position
     private boolean isWriting;
 
-    ViewUpdater(DataDirectory data, Path file) {
+    ViewUpdater(DataDirectory data, Path file, Optional<JournalFollower> follower) {
         this.data = data;
         this.file = file;
+        this.follower = follower;
     }
 
-    /** The last entry that was read. */
+    /** The last entry that was read; 0 while nothing is open. Any thread. */
     long position() {
-        return replayer.tree().appliedIndex();
+        return position;
     }
 
-    /** Where the journal has the last entry that was read, if that is known. */
-    Optional<RecordPosition> place() {
-        return Optional.ofNullable(place);
+    /** The entry after which the view begins. Any thread. */
+    long base() {
+        return base;
+    }
+
+    /** See {@link ChangeRecorder#countDefects}. Any thread. */
+    long defectCount() {
+        return defectCount;
     }
 
     /** The position that readers see. No entry from there to {@link #position} changed the view. */
@@ -92,7 +100,7 @@ final class ViewUpdater implements AutoCloseable {
                     database != null
                             && database.isInPlace()
                             && present.equals(source)
-                            && position() <= entries.lastIndex();
+                            && position <= entries.lastIndex();
             if (isOfJournal && firstIndex != entries.firstIndex()) {
                 store(); // the base may have passed the stored position
             }
@@ -101,7 +109,7 @@ final class ViewUpdater implements AutoCloseable {
                 source = present;
                 open(entries, journal);
             }
-            if (position() < entries.lastIndex()) {
+            if (position < entries.lastIndex()) {
                 read(entries, shouldStop);
             }
         } catch (IOException | RuntimeException e) {
@@ -111,6 +119,13 @@ final class ViewUpdater implements AutoCloseable {
                 DerivedDatabase.delete(file);
             }
             throw e;
+        }
+    }
+
+    /** See {@link StepReader#guide}. */
+    void guide(ReadOnlyJournal journal) throws IOException {
+        if (steps != null) {
+            steps.guide(journal);
         }
     }
 
@@ -129,6 +144,7 @@ final class ViewUpdater implements AutoCloseable {
     private void open(EntrySource entries, UUID journal) throws IOException {
         firstIndex = entries.firstIndex();
         timeline = Timeline.open(entries, journal, data.base(), HistoryIndex.in(data.journal()));
+        base = timeline.baseIndex();
         if (Files.notExists(file.getParent())) {
             Files.createDirectory(file.getParent(), FileTree.OWNER_ONLY);
         }
@@ -138,6 +154,7 @@ final class ViewUpdater implements AutoCloseable {
         if (state.isEmpty() || !resume(state.get(), entries)) {
             create();
         }
+        defectCount = recorder.countDefects();
     }
 
     private Optional<State> state() throws IOException {
@@ -153,7 +170,6 @@ final class ViewUpdater implements AutoCloseable {
 
     /** Continues a stored view; false if the journal does not lead to it. */
     private boolean resume(State state, EntrySource entries) throws IOException {
-        long base = timeline.baseIndex();
         if (!state.source().equals(source)
                 || state.base() > base
                 || state.position() < base
@@ -176,9 +192,9 @@ final class ViewUpdater implements AutoCloseable {
         recorder = new ChangeRecorder(database);
         window = new StepWindow(database, recorder, hasNewBase ? beforeWindow : stored);
         replayTo(beforeWindow);
-        readUpTo(stored, entries, () -> false);
+        steps.read(entries, stored, this::apply, () -> false);
         // After a power failure, other entries may have the indexes of those that were lost.
-        if (!fingerprint().equals(state.tree())) {
+        if (!fingerprint.equals(state.tree())) {
             return false;
         }
         if (isWriting) {
@@ -191,7 +207,6 @@ final class ViewUpdater implements AutoCloseable {
         database.close();
         DerivedDatabase.delete(file);
         database = DerivedDatabase.toWrite(file);
-        long base = timeline.baseIndex();
         replayTo(base);
         begin();
         ViewSchema.create(database);
@@ -209,66 +224,65 @@ final class ViewUpdater implements AutoCloseable {
         commit();
     }
 
-    /** The steps that have led to the journal's base are a gap. The replayer must be there. */
+    /** The steps that have led to the journal's base are a gap. The tree must be there. */
     private void recordStart() throws IOException {
-        Tree base = replayer.tree();
-        if (base.nodeCount() > 1) {
+        Tree start = steps.tree();
+        if (start.nodeCount() > 1) {
             database.run(
                     "INSERT INTO gaps VALUES (?, 0, ?, 0, ?)",
-                    position(),
-                    base.version(),
-                    base.root().mtime() * 1_000);
+                    position,
+                    start.version(),
+                    start.root().mtime() * 1_000);
         }
     }
 
     private void replayTo(long index) throws IOException {
-        replayer = timeline.at(index, ProgressListener.NONE);
-        replayer.close(); // only its reader; each call of advance brings entries of its own
-        steps = new StepReader(replayer);
-        place = null;
-    }
-
-    private String fingerprint() {
-        Tree tree = replayer.tree();
-        return "%d %d %d %d"
-                .formatted(
-                        tree.version(), tree.root().mtime(), tree.nodeCount(), tree.totalBytes());
+        steps = new StepReader(timeline, index);
+        position = index;
+        fingerprint = steps.fingerprint();
     }
 
     private void read(EntrySource entries, BooleanSupplier shouldStop) throws IOException {
         long last = entries.lastIndex();
-        readUpTo(last, entries, shouldStop);
+        if (timeline != null) {
+            steps.read(entries, last, this::apply, shouldStop);
+        } else {
+            do {
+                Optional<Applied> next = follower.orElseThrow().next(entries);
+                if (next.isEmpty()) {
+                    store();
+                    release();
+                    return;
+                }
+                apply(next.get());
+            } while (position < last && !shouldStop.getAsBoolean());
+        }
         recordNodes();
         if (isWriting) {
             commit();
-            if (position() == last) {
+            if (position >= last) {
                 recorder.rest();
             }
         }
     }
 
-    private void readUpTo(long last, EntrySource entries, BooleanSupplier shouldStop)
-            throws IOException {
-        if (position() == last) {
+    /** Gives up its own tree if the follower has one at the same entry. */
+    void trySubscribe() throws IOException {
+        if (timeline == null) {
             return;
         }
-        boolean isNear = place != null && entries.holds(position(), place);
-        try (JournalReader reader = entries.reader(position() + 1, isNear ? place : null)) {
-            do {
-                Entry entry = reader.next();
-                if (entry == null) {
-                    throw new UserException("the journal ends before entry " + last);
-                }
-                apply(entry);
-            } while (position() < last && !shouldStop.getAsBoolean());
-            place = reader.position();
+        Optional<StepReader> shared = follower.flatMap(one -> one.subscribe(position));
+        if (shared.isPresent()) {
+            steps = shared.get();
+            closeTimeline();
         }
-        replayer.handOver();
     }
 
-    private void apply(Entry entry) throws IOException {
-        Optional<Step> step = steps.apply(entry);
-        Optional<LateAuthor> late = LateAuthor.of(entry);
+    private void apply(Applied entry) throws IOException {
+        position = entry.index();
+        fingerprint = entry.fingerprint();
+        Optional<Step> step = entry.step();
+        Optional<LateAuthor> late = entry.late();
         boolean namesSteps = late.isPresent() && window.isAffectedBy(late.get());
         if (entry.index() > stored && (step.isPresent() || namesSteps)) {
             beginWriting();
@@ -284,7 +298,7 @@ final class ViewUpdater implements AutoCloseable {
     /** A node keeps its name in the view after it has left the cluster. */
     private void recordNodes() throws IOException {
         Map<Integer, String> next = new HashMap<>(nodes);
-        next.putAll(NodeNames.of(replayer.tree()).names());
+        next.putAll(NodeNames.of(steps.tree()).names());
         for (Map.Entry<Integer, String> node : next.entrySet()) {
             if (!node.getValue().equals(nodes.get(node.getKey()))) {
                 beginWriting();
@@ -327,16 +341,17 @@ final class ViewUpdater implements AutoCloseable {
     }
 
     private void commit() throws IOException {
-        window.flush(position());
-        database.run("UPDATE state SET position = ?, tree = ?", position(), fingerprint());
+        window.flush(position);
+        database.run("UPDATE state SET position = ?, tree = ?", position, fingerprint);
         database.commit();
         isWriting = false;
-        stored = position();
+        stored = position;
+        defectCount = recorder.countDefects();
     }
 
     /** Notes the position, so that the entries since the last change are not read again. */
     void store() throws IOException {
-        if (database != null && stored != position()) {
+        if (database != null && stored != position) {
             beginWriting();
             commit();
         }
@@ -346,15 +361,22 @@ final class ViewUpdater implements AutoCloseable {
         if (database != null) {
             database.close();
         }
-        Timeline open = timeline;
+        if (steps != null && timeline == null) {
+            follower.orElseThrow().unsubscribe();
+        }
         database = null;
-        timeline = null;
-        replayer = null;
         steps = null;
         recorder = null;
         window = null;
-        place = null;
+        position = 0;
+        stored = 0;
         isWriting = false;
+        closeTimeline();
+    }
+
+    private void closeTimeline() throws IOException {
+        Timeline open = timeline;
+        timeline = null;
         if (open != null) {
             open.close();
         }

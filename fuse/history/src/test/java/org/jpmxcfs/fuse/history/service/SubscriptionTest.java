@@ -49,7 +49,7 @@ class SubscriptionTest {
     void shouldDeliverASaveOnceAfterItsPause() throws IOException {
         story.later(ClusterStory.VIM).write(DB, "");
         assertEquals(List.of(), linesAfter(1));
-        story.write(DB, "name: db\nmemory: 2048\n");
+        story.write(DB, "memory: 2048\nname: db\n");
 
         assertEquals(List.of(), linesAfter(1));
         assertEquals(List.of("vm 103 db: memory 512 -> 2048"), linesAfter(1));

@@ -75,7 +75,8 @@ class ChangeMessageTest {
                         Optional.empty());
 
         List<String> messages =
-                new ChangeMessage("node1", 12, true, List.of()).of(new Change(head, List.of()), null);
+                new ChangeMessage("node1", 12, true, List.of())
+                        .of(new Change(head, List.of()), null);
 
         assertEquals(
                 List.of(

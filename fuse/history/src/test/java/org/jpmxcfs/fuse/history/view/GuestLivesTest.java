@@ -131,7 +131,9 @@ class GuestLivesTest {
             ViewSchema.create(database);
             ChangeRecorder recorder = new ChangeRecorder(database);
             recorder.recordBase(
-                    List.of(() -> List.of(step(PATH, "", WIKI), step(second, "", "cores: 1\n"))),
+                    List.of(
+                            parser ->
+                                    List.of(step(PATH, "", WIKI), step(second, "", "cores: 1\n"))),
                     1);
             List<FileStep> steps =
                     List.of(
@@ -156,7 +158,7 @@ class GuestLivesTest {
                                 new ChangeName(entry.index()),
                                 entry.timeSeconds(),
                                 0,
-                                List.of(() -> List.of(step)),
+                                List.of(parser -> List.of(step)),
                                 0,
                                 Optional.empty(),
                                 UnaryOperator.identity()),

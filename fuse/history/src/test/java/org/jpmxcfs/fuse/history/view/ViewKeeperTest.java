@@ -5,6 +5,7 @@ import static org.jpmxcfs.fuse.history.view.ClusterStory.vm;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
@@ -22,6 +24,7 @@ import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +38,7 @@ class ViewKeeperTest {
     @TempDir Path dir;
 
     private ClusterStory story;
+    private JournalFollower follower;
     private ViewKeeper keeper;
     private volatile long lastingIndex;
 
@@ -53,7 +57,9 @@ class ViewKeeperTest {
     }
 
     private ViewKeeper newKeeper() {
-        return new ViewKeeper(story.data, story::lastIndex, index -> lastingIndex > index);
+        follower = new JournalFollower(story.data, story::lastIndex);
+        return new ViewKeeper(
+                story.data, follower, story::lastIndex, index -> lastingIndex > index);
     }
 
     @AfterEach
@@ -69,7 +75,7 @@ class ViewKeeperTest {
 
         for (int i = 0; i < 20; i++) {
             story.later(VIM).save("ha/manager_status", "{\"time\":" + i + "}");
-            assertEquals(story.lastIndex(), keeper.update().lastIndex());
+            assertEquals(story.lastIndex(), keeper.update(ProgressListener.NONE).lastIndex());
         }
 
         assertEquals(List.of(CREATED), told());
@@ -98,7 +104,7 @@ class ViewKeeperTest {
         lastingIndex = story.lastIndex();
         keeper.attempt();
 
-        ViewProgress late = keeper.update(); // no thread runs another round
+        ViewProgress late = keeper.update(ProgressListener.NONE); // no thread runs another round
 
         assertEquals(story.lastIndex(), late.index());
         assertFalse(late.covers(story.lastIndex()));
@@ -198,6 +204,105 @@ class ViewKeeperTest {
         assertEquals(List.of(CREATED), told());
         assertEquals(List.of(CREATED), told());
         assertEquals("", keeper.trouble());
+    }
+
+    @Test
+    void shouldShareOneTreeWithTheFollower() throws IOException {
+        Tree shared = subscribe();
+        story.later(VIM).edit(DB, "512", "1024");
+        follower.get(); // another reader passes the view
+        story.later(VIM).edit(DB, "1024", "2048");
+
+        assertEquals(
+                List.of(CREATED, "vm 103: memory 512 -> 1024", "vm 103: memory 1024 -> 2048"),
+                told());
+        assertEquals(story.lastIndex(), shared.appliedIndex(), "the view has advanced it");
+    }
+
+    @Test
+    void shouldMissNothingIfTheFollowerGetsTooFarAhead() throws IOException {
+        Tree shared = subscribe();
+        String large = "#" + "x".repeat(1_000_000) + "\n";
+        for (int i = 0; i < 12; i++) {
+            story.later(VIM).write("large.cfg", large).write("large.cfg", large);
+        }
+        story.later(VIM).edit(DB, "512", "1024");
+
+        assertSame(shared, follower.get());
+
+        assertEquals(List.of(CREATED, "vm 103: memory 512 -> 1024"), told());
+    }
+
+    private Tree subscribe() throws IOException {
+        Tree shared = follower.get();
+        told();
+        told(); // the round before has ended, and so has subscribed
+        return shared;
+    }
+
+    @Test
+    void shouldShowAFileByLinesIfItsObjectsCannotBeRecordedAndGoOn() throws IOException {
+        // given a fact that makes the recorder fail, as a defect would
+        keeper.close();
+        try (DerivedDatabase view = DerivedDatabase.toWrite(story.data.view())) {
+            view.run("DELETE FROM facts WHERE value = (SELECT id FROM texts WHERE text = '512')");
+        }
+
+        // when
+        story.later(VIM).save(DB, "cores: 2\nmemory: 1024\n");
+        story.later(VIM).edit(DB, "1024", "2048");
+        story.later(VIM).edit(DB, "cores: 2", "cores: 4");
+        startKeeper();
+
+        // then the next version is compared with the view, and the one after it has its words
+        assertEquals(
+                List.of(CREATED, "vm 103: changed", "vm 103: changed", "vm 103: cores 2 -> 4"),
+                told());
+        assertEquals(1, keeper.defectCount());
+    }
+
+    @Test
+    void shouldCountAConstraintThatFailsAsADefect() throws IOException {
+        keeper.close();
+        try (DerivedDatabase view = DerivedDatabase.toWrite(story.data.view())) {
+            view.run("CREATE UNIQUE INDEX defect ON facts (object, key) WHERE until < 1000");
+        }
+
+        story.later(VIM).edit(DB, "512", "1024").later(VIM).edit(DB, "1024", "2048");
+        startKeeper();
+
+        assertEquals(List.of(CREATED, "vm 103: memory 512 -> 1024", "vm 103: changed"), told());
+        assertEquals(1, keeper.defectCount());
+    }
+
+    @Test
+    @SuppressWarnings("NullOptional") // no content is known on which a parser fails
+    void shouldCountAVersionOnWhichTheParserFails() throws IOException {
+        StepReader.Found poison = new StepReader.Found(PathState.FILE, 1, null);
+        try (DerivedDatabase view = DerivedDatabase.toWrite(dir.resolve("other.db"))) {
+            ViewSchema.create(view);
+            ChangeRecorder recorder = new ChangeRecorder(view);
+
+            recorder.recordBase(
+                    List.of(
+                            parser -> {
+                                FileStep.Version version = parser.parse(DB, poison);
+                                return List.of(
+                                        new FileStep(
+                                                DB, version, version, Optional.empty(), false, 0));
+                            }),
+                    1);
+
+            assertEquals(1, recorder.countDefects());
+            assertEquals(1, new GuestFinder(view).withId(103).size());
+        }
+    }
+
+    @Test
+    void shouldReportTheDistanceToTheJournal() {
+        assertEquals(
+                "the view of the history is 750 entries behind the journal (25 % done)",
+                new ViewProgress(1_000, 1_250, ViewProgress.UNCHECKED, 2_000).text());
     }
 
     private List<String> told() throws IOException {

@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.historyprocess;
+package org.jpmxcfs.fuse.history.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -16,16 +16,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TreeCopyTest {
+class JournalFollowerTest {
     @TempDir Path dataDir;
     @AutoClose private StoredNode node;
-    private TreeCopy copy;
+    private JournalFollower copy;
     private long uncommitted; // entries at the end of the journal
 
     @BeforeEach
     void open() throws IOException {
         node = StoredNode.open(dataDir);
-        copy = new TreeCopy(node.data(), () -> node.lastIndex() - uncommitted);
+        copy = new JournalFollower(node.data(), () -> node.lastIndex() - uncommitted);
         node.write("a", "first");
     }
 
