@@ -1,8 +1,10 @@
 package org.jpmxcfs.fuse.proxmox;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -94,7 +96,7 @@ public record FirewallLine(String content, String comment) {
     }
 
     /** Whether it excludes its {@link #member} from an IP set. */
-    boolean isExclusion() {
+    public boolean isExclusion() {
         return content.startsWith("!");
     }
 
@@ -103,6 +105,25 @@ public record FirewallLine(String content, String comment) {
         String member = isExclusion() ? content.substring(1).strip() : content;
         Matcher host = SINGLE_HOST.matcher(member);
         return host.matches() ? member.substring(0, member.indexOf('/')) : member;
+    }
+
+    /** The rule in this line as Proxmox's API has it; no parameters if Proxmox cannot read it. */
+    public Map<String, String> ruleParameters() {
+        FirewallRule rule = FirewallRule.read(content);
+        if (rule.canonical().isEmpty()) {
+            return Map.of();
+        }
+        Map<String, String> parameters = new TreeMap<>();
+        rule.conditions()
+                .forEach((name, value) -> parameters.put(name.equals("i") ? "iface" : name, value));
+        String[] action = rule.action().split("[()]", -1);
+        parameters.put("action", action[action.length > 1 ? 1 : 0]);
+        parameters.put("macro", action.length > 1 ? action[0] : "");
+        parameters.put("type", rule.kind());
+        parameters.put("enable", rule.isEnabled() ? "1" : "0");
+        parameters.put("comment", comment);
+        parameters.values().removeIf(String::isEmpty);
+        return parameters;
     }
 
     /**

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
+import org.jpmxcfs.fuse.proxmox.FirewallFile;
+import org.jpmxcfs.fuse.proxmox.FirewallLevel;
 import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.UserFile;
@@ -57,8 +59,12 @@ public final class ConfigCheck {
      * Whether every version of Proxmox reads a file as it is written. Its API cannot address what
      * it ignores, and its next save drops that.
      */
-    public static boolean isReadWhole(String path, byte[] content) {
+    public static boolean isReadWhole(
+            String path, byte[] content, Optional<byte[]> clusterFirewall) {
         ConfigFiles files = new ConfigFiles();
+        if (FirewallLevel.of(path).isPresent()) {
+            files.update(FirewallFile.OF_CLUSTER, clusterFirewall); // has names that the others use
+        }
         files.update(path, Optional.of(content));
         return files.dropped().isEmpty()
                 && files.users().stream().noneMatch(UserFile.Entry::hasNewerFields)

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
@@ -49,17 +48,27 @@ final class ClusterUpdate implements ApiUpdate {
 
     /** Empty if a change has no request, or if Proxmox's save would drop lines of the file. */
     static Optional<ApiUpdate> of(String path, Optional<byte[]> present, Optional<byte[]> wanted) {
-        Optional<ObjectFile> from = ObjectFile.read(path, present).filter(ClusterUpdate::isPlain);
-        Optional<ObjectFile> to = ObjectFile.read(path, wanted).filter(ClusterUpdate::isPlain);
+        Optional<ObjectFile> from = readWhole(path, present, Optional.empty());
+        Optional<ObjectFile> to = readWhole(path, wanted, Optional.empty());
         if (from.isEmpty() || to.isEmpty()) {
             return Optional.empty();
         }
         ClusterUpdate update = new ClusterUpdate(path, from.get(), to.get());
-        boolean isPossible =
-                update.planRequests()
-                        && Stream.concat(present.stream(), wanted.stream())
-                                .allMatch(content -> ConfigCheck.isReadWhole(path, content));
-        return isPossible ? Optional.of(update) : Optional.empty();
+        return update.planRequests() ? Optional.of(update) : Optional.empty();
+    }
+
+    /** Empty if Proxmox's save would drop lines of the file. */
+    static Optional<ObjectFile> readWhole(
+            String path, Optional<byte[]> content, Optional<byte[]> clusterFirewall) {
+        return ObjectFile.read(path, content)
+                .filter(ClusterUpdate::isPlain)
+                .filter(
+                        file ->
+                                content.stream()
+                                        .allMatch(
+                                                it ->
+                                                        ConfigCheck.isReadWhole(
+                                                                path, it, clusterFirewall)));
     }
 
     private static boolean isPlain(ObjectFile file) {
@@ -236,7 +245,7 @@ final class ClusterUpdate implements ApiUpdate {
     }
 
     /** The objects with their settings as the API takes them. */
-    private static Map<ObjectKey, ConfigObject> asInApi(ObjectFile file) {
+    static Map<ObjectKey, ConfigObject> asInApi(ObjectFile file) {
         Map<ObjectKey, ConfigObject> objects = new LinkedHashMap<>(file.objects());
         objects.replaceAll(
                 (key, object) -> {
