@@ -5,16 +5,47 @@
   const ROUTES = "/cluster/jpmxcfs";
   const ITEM_ID = "jpmxcfs-history";
   const UNDONE_OF_OLDER_NODE = /is undone already/; // its refusal lacks the field "undone"
+  const REFUSED = 409;
   const BUSY = 429; // with another request, or with its start
   const VERSION_MARK = 2 ** 52; // above it, "older" says that another node continues the list
   const NOT_IMPLEMENTED = 501;
+  const UNAVAILABLE = 503;
+  const NO_ANSWER = 595; // and above: pveproxy has lost its connection
+  const IS_LATE = /not answer (in time|within)|cannot answer now/;
   const BUSY_TRIES = 15;
+  const LATE_TRIES = 3;
+  const FOLLOW_MILLIS = 10000;
   const PAUSE_MILLIS = 400;
   const EMPTY_PAGES_MAX = 10; // of a search that finds nothing, before the user has to ask for more
   const RECORDING_MILLIS = 1500; // an observer has a change a moment after Proxmox has made it
   const TYPING_MILLIS = 400;
   const PAGE_CHANGES_MAX = 200;
   const WIDE_PIXELS = 850; // a narrower grid folds its short columns into the cells of the others
+
+  const METHODS = { create: "POST", set: "PUT", delete: "DELETE" };
+  const ANOTHER_USER = "another user";
+  const USER_HINTS = {
+    "": "The history does not know who made this change.",
+    API: "Made through Proxmox's API; its logs do not tell by which user.",
+    [ANOTHER_USER]: "The names of other users need the privilege Sys.Syslog on /.",
+  };
+
+  // The choices of the filter by kind, with the tabs that have them.
+  const KINDS = [
+    ["Guests", "vm,ct", "guest node"],
+    ["Permissions", "permission,role", "guest"],
+    ["Users and Groups", "user,token,group,realm"],
+    ["Pools", "pool"],
+    ["Firewalls", "firewall,node-firewall,guest-firewall", "guest node"],
+    ["Storages", "storage,multipath"],
+    ["Jobs", "job,replication"],
+    ["HA", "ha,ha-group,ha-rule"],
+    ["SDN", "zone,vnet,subnet,sdn-controller,ipam,sdn-dns"],
+    ["Mappings", "pci-mapping,usb-mapping,dir-mapping"],
+    ["Notifications, Metrics", "notification,metric-server"],
+    ["Options", "datacenter,node", "node"],
+    ["Keys, Other Files", "file", "node"],
+  ];
 
   // Translucent, so that they suit the light and the dark theme.
   const STYLE = `
@@ -23,6 +54,7 @@
     .jpmxcfs-text del { background: rgba(255, 90, 70, 0.22); }
     .jpmxcfs-text ins { background: rgba(33, 191, 75, 0.22); text-decoration: none; }
     .jpmxcfs-text b { font-weight: 600; }
+    .jpmxcfs-arrow { white-space: nowrap; }
     .jpmxcfs-name { font-family: monospace; opacity: 0.7; }
     .jpmxcfs-folded { display: none; }
     .jpmxcfs-narrow .jpmxcfs-folded { display: block; }
@@ -40,6 +72,18 @@
     const value = (tag, text) => (text ? ` <${tag}>${escaped(text)}</${tag}>` : "");
     const line = (one) => `<div>${escaped(one.name)}:${value("del", one.before)}${value("ins", one.after)}</div>`;
     return `<div class="jpmxcfs-text">${settings.map(line).join("")}</div>`;
+  }
+
+  // Roles and disabled rules, in the terms of Proxmox's interface.
+  function settingsOf({ kind, settings }) {
+    const role = (name, terms) => terms && (terms === "propagate" ? name : `${name} (${terms})`);
+    const rules = (text) => (kind?.endsWith("firewall") ? text?.replace(/^\|/gm, "(disabled) ") : text);
+    return settings.map(({ name, before, after }) => {
+      if (kind === "permission") {
+        return { name: "role", before: role(name, before), after: role(name, after) };
+      }
+      return { name, before: rules(before), after: rules(after) };
+    });
   }
 
   function paragraph(text) {
@@ -60,9 +104,16 @@
     const object = isOfGuest ? row.object.replace(/^(?:vm|ct) .*|^guest-(firewall) .*/s, "$1") : row.object;
     const heading = object && `<b>${escaped(object)}:</b> `;
     const details = row.summary && !row.isFoundBySetting ? "jpmxcfs-details" : "";
-    const settings = row.settings.length ? `<div class="${details}">${settingsHtml(row.settings)}</div>` : "";
-    const summary = `<div class="jpmxcfs-text">${heading}${escaped(row.summary ?? row.action)}</div>`;
+    const settings = row.settings.length ? `<div class="${details}">${settingsHtml(settingsOf(row))}</div>` : "";
+    const words = (row.summary ?? row.action).split("->").map(escaped).join('<span class="jpmxcfs-arrow">-&gt;</span>');
+    const summary = `<div class="jpmxcfs-text">${heading}${words}</div>`;
     return `<div class="jpmxcfs-folded">${nameHtml(row)}</div>${summary}${settings}`;
+  }
+
+  // Proxmox's tooltips take HTML, so they get no text from outside.
+  function userHtml(row) {
+    const hint = Object.hasOwn(USER_HINTS, row.user) ? ` data-qtip="${escaped(USER_HINTS[row.user])}"` : "";
+    return `<div class="jpmxcfs-text"${hint}>${escaped(row.user) || "&nbsp;"}</div>`;
   }
 
   function timeText(seconds) {
@@ -78,10 +129,24 @@
     let html = plan.settings.length ? paragraph("These settings are set back:") + settingsHtml(plan.settings) : "";
     if (plan.forRoot.length) {
       html += paragraph("Only root can set these back:") + settingsHtml(plan.forRoot);
-      html += paragraph(`As root on ${plan.source}, this sets all of them back:`);
-      html += `<pre>${escaped(plan.command)}</pre>`;
+      html += commandHtml(`As root on ${plan.source}, this sets all of them back:`, plan);
     }
     return html + plan.notes.map(paragraph).join("") || paragraph("No setting has to be set back.");
+  }
+
+  function commandHtml(text, plan) {
+    return `${paragraph(text)}<pre>${escaped(plan.command)}</pre>`;
+  }
+
+  function wholePreviewHtml(plan) {
+    if (!plan.steps.length) {
+      const text = `The tab cannot undo this change. As root on ${plan.source}, this shows a preview and asks:`;
+      return plan.undone ? paragraph("This change is undone already.") : commandHtml(text, plan);
+    }
+    const verb = { created: " is created", removed: " is removed" };
+    const heading = (one) => `<p><b>${escaped(one.object)}</b>${verb[one.action] ?? ""}</p>`;
+    const html = plan.objects.map((one) => heading(one) + settingsHtml(settingsOf(one))).join("");
+    return paragraph("This is set back:") + html;
   }
 
   // --- CSV --------------------------------------------------------------------------------------
@@ -113,6 +178,13 @@
   }
 
   // --- requests ---------------------------------------------------------------------------------
+
+  // Perl sends the fields of an object in any order.
+  function isEqual(one, other) {
+    const sorted = (name, value) =>
+      value?.constructor === Object ? Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)) : value;
+    return JSON.stringify(one, sorted) === JSON.stringify(other, sorted);
+  }
 
   function pause(millis = PAUSE_MILLIS) {
     return new Promise((resolve) => setTimeout(resolve, millis));
@@ -146,7 +218,8 @@
         if (error.status === NOT_IMPLEMENTED) {
           error.message = "Install the package jpmxcfs-proxmox-ui also on the node that records the history.";
         }
-        if (error.status !== BUSY || tries === BUSY_TRIES) {
+        const isLate = [REFUSED, UNAVAILABLE].includes(error.status) && IS_LATE.test(error.message);
+        if (error.status === BUSY ? tries >= BUSY_TRIES : !isLate || tries >= LATE_TRIES) {
           throw error;
         }
         onRetry?.(error);
@@ -170,7 +243,7 @@
   }
 
   // Proxmox checks privileges, locks and the digest, as for any edit. For a VM, POST runs a task.
-  async function sendRequests(plan) {
+  async function sendRequests(plan, done) {
     const url = `${plan.route}/config`;
     const method = plan.route.includes("/qemu/") ? "POST" : "PUT";
     for (const [index, parameters] of plan.requests.entries()) {
@@ -179,7 +252,13 @@
       if (task) {
         await awaitTask(task);
       }
+      done.push(parameters);
     }
+  }
+
+  function namesIn(requests) {
+    const names = ([name, value]) => (["delete", "revert"].includes(name) ? value.split(",") : name);
+    return requests.flatMap(Object.entries).flatMap(names).join(", ") || "nothing";
   }
 
   // The daemon refuses to plan the undo of a change that is undone, so a second plan has what was missed.
@@ -195,10 +274,14 @@
 
   // Returns what the user has to know afterwards. Also a refused request may leave a pending change.
   async function carryOut(plan, askPlan) {
-    const failure = await sendRequests(plan).catch((error) => error);
+    const done = [];
+    const failure = await sendRequests(plan, done).catch((error) => error);
     await pause(RECORDING_MILLIS);
     const remarks = failure
-      ? [`The undo has stopped: ${failure.message}`, "The history shows what was set back."]
+      ? [
+          `The undo has stopped: ${failure.message}`,
+          `Set back: ${namesIn(done)}. Not set back: ${namesIn(plan.requests.slice(done.length))}.`,
+        ]
       : await readBack(askPlan);
     const pending = (await request("GET", `${plan.route}/pending`))
       .filter((one) => one.pending !== undefined || one.delete)
@@ -210,12 +293,93 @@
     return remarks;
   }
 
+  // Rules are addressed by position, so they must be those of the plan. The digest ensures that they stay so.
+  async function digestOfRules(url, expected) {
+    const rules = await request("GET", url);
+    const derived = ["pos", "digest", "ipversion", "errors"];
+    const text = (rule) =>
+      Object.entries(rule)
+        .filter(([name, value]) => !derived.includes(name) && value !== "")
+        .map((parameter) => parameter.join("="))
+        .sort()
+        .join("\n");
+    if (rules.length !== expected.length || rules.some((rule, place) => text(rule) !== text(expected[place]))) {
+      throw Object.assign(new Error("The rules of this firewall were changed a moment ago."), { status: REFUSED });
+    }
+    return rules[0]?.digest;
+  }
+
+  async function send({ request: { method, route, parameters, lists }, editsRules, rules }) {
+    const verb = METHODS[method.toLowerCase()];
+    const url = route.split("/").map(encodeURIComponent).join("/");
+    const params = { ...parameters, ...Object.fromEntries(lists.map((name) => [name, parameters[name].split("\n")])) };
+    const digest = editsRules && (await digestOfRules(url.replace(/\/[^/]+$/, verb === "POST" ? "$&" : ""), rules));
+    Object.assign(params, digest && { digest });
+    // Proxmox refuses a DELETE that has a body.
+    return verb === "DELETE" ? request(verb, `${url}?${new URLSearchParams(params)}`) : request(verb, url, params);
+  }
+
+  // Newest first. Returns the steps that remain, and why.
+  async function setBack(done) {
+    for (let count = done.length; count > 0; count--) {
+      try {
+        if (!done[count - 1].back.length) {
+          throw new Error("no request sets it back");
+        }
+        for (const call of done[count - 1].back) {
+          await send(call);
+        }
+      } catch (error) {
+        return [`These steps remain in effect (${error.message}):`, ...done.slice(0, count).map((step) => step.text)];
+      }
+    }
+    return [];
+  }
+
+  // Says what is in effect after a step has failed.
+  async function giveUp(plan, index, error, isAsPlanned) {
+    const done = plan.steps.slice(0, index);
+    const isRefused = error.status >= 400 && error.status < NO_ANSWER;
+    const state = isRefused
+      ? await setBack(done)
+      : ["That step may have been carried out.", ...done.map((step) => `In effect: ${step.text}`)];
+    await pause(RECORDING_MILLIS);
+    if (!state.length) {
+      const isSame = await isAsPlanned().catch(() => false);
+      state.push(done.length ? "Its earlier steps were set back." : "Nothing else was sent.");
+      state.push(isSame ? "All is as it was before the undo." : "The history shows the present state.");
+    }
+    const stop = `The undo has stopped at "${plan.steps[index].text}": ${error.message}`;
+    return [stop, ...state, `Root can undo the change with: ${plan.command}`];
+  }
+
+  // Most of these routes take no digest, so the plan is compared with a new one first.
+  async function carryOutWhole(plan, askPlan) {
+    const isAsPlanned = async () => isEqual((await askPlan()).steps, plan.steps);
+    if (!(await isAsPlanned())) {
+      return ["Something was changed since the preview, so nothing was sent. Open the preview again."];
+    }
+    for (const [index, step] of plan.steps.entries()) {
+      try {
+        await send(step.call);
+      } catch (error) {
+        return giveUp(plan, index, error, isAsPlanned);
+      }
+    }
+    await pause(RECORDING_MILLIS);
+    const rest = await askPlan().catch((error) => ({ steps: [], error }));
+    if (rest.steps.length) {
+      return ["Proxmox has accepted the undo, but has not done this:", ...rest.steps.map((step) => step.text)];
+    }
+    return rest.undone ? [] : [`The undo was sent, but not checked: ${rest.error?.message ?? "see its rows"}`];
+  }
+
   function tell(title, remarks) {
     Ext.Msg.alert(title, remarks.map(paragraph).join(""));
   }
 
   // The dialog also shows a refusal, because a part of the change may still be undone.
-  async function previewUndo(row, afterwards) {
+  async function previewUndo(row, path, afterwards) {
     const { source } = row;
     const names = row.choices ?? []; // an older daemon offers none
     const chosen = new Set(names);
@@ -230,7 +394,7 @@
     });
     const choices = { xtype: "checkboxgroup", fieldLabel: "Settings to undo", labelAlign: "top", columns: 3 };
     const dialog = Ext.create("Ext.window.Window", {
-      title: escaped(`Undo change ${nameOf(row)} of ${row.object}`),
+      title: escaped(`Undo change ${nameOf(row)}${row.guest ? ` of ${row.object}` : ""}`),
       modal: true,
       width: 600,
       maxHeight: 600,
@@ -251,14 +415,15 @@
 
     async function showPlan() {
       const only = chosen.size < names.length && { only: names.filter((name) => chosen.has(name)).join(",") };
-      const askPlan = () => askHistory(`/guests/${row.guest}/undo`, { change: row.number, source, ...only });
+      const route = row.guest ? `/guests/${row.guest}/undo` : `${path}/plan`;
+      const askPlan = () => askHistory(route, { change: row.number, source, ...only });
       const asked = (preview = { askPlan });
       dialog.down("#confirm").setDisabled(true);
       let html = paragraph("Choose a setting.");
       if (chosen.size || !only) {
         try {
           asked.plan = await askPlan();
-          html = previewHtml(asked.plan);
+          html = (row.guest ? previewHtml : wholePreviewHtml)(asked.plan);
         } catch (error) {
           html = paragraph(error.message);
         }
@@ -266,13 +431,14 @@
       // The user may have chosen again, or closed the dialog.
       if (asked === preview && !dialog.destroyed) {
         dialog.down("#preview").setHtml(html);
-        dialog.down("#confirm").setDisabled(!asked.plan?.requests.length);
+        dialog.down("#confirm").setDisabled(!(asked.plan?.requests ?? asked.plan?.steps)?.length);
       }
     }
 
     async function confirmed() {
       dialog.setLoading(true);
-      const remarks = await carryOut(preview.plan, preview.askPlan).catch((error) => [error.message]);
+      const { plan, askPlan } = preview;
+      const remarks = await (row.guest ? carryOut : carryOutWhole)(plan, askPlan).catch((error) => [error.message]);
       dialog.close();
       afterwards();
       if (remarks.length) {
@@ -295,10 +461,10 @@
   function changeColumns(isOfGuest) {
     return [
       column(gettext("Time"), timeHtml, { width: 160 }),
-      textColumn(gettext("User name"), "user", { width: 130, isFolded: true }),
+      column(gettext("User name"), userHtml, { width: 130, isFolded: true }),
       textColumn(gettext("Node"), "node", { width: 90, isFolded: true }),
-      column("Change", (row) => changeHtml(row, isOfGuest), { flex: 1 }),
-      column(gettext("Name"), nameHtml, { width: 90, isFolded: true }),
+      column(gettext("Summary"), (row) => changeHtml(row, isOfGuest), { flex: 1 }),
+      column("Change", nameHtml, { width: 90, isFolded: true }),
     ];
   }
 
@@ -349,12 +515,24 @@
     }).show();
   }
 
+  function isInHeading(row, search = "") {
+    const heading = `${row.object} ${row.summary} ${row.changeName}`.toLowerCase();
+    const words = search.toLowerCase().split(/\s+/);
+    return words.every((word) => heading.includes(word));
+  }
+
+  function isSameRow(row, other) {
+    return row.object === other?.object && (nameOf(row) || row.time) === (nameOf(other) || other.time);
+  }
+
   // Fills one grid. Numbers of changes belong to one node's history, so later requests name that node.
   function listing(grid, path) {
     let source;
     let newestSource; // of the first page, for what concerns the present
     let older = 0;
     let newestLoad = 0;
+    let isLoading = false;
+    let shown = []; // the rows of the grid
 
     function filters() {
       const field = (name) => grid.down(`#${name}`).getValue();
@@ -362,7 +540,8 @@
       const isValid = (name) => grid.down(`#${name}`).isValid();
       const all = {
         user: field("user"),
-        setting: field("setting"),
+        search: field("search"),
+        kind: field("kind"),
         since: isValid("since") && seconds(field("since"), 0),
         until: isValid("until") && seconds(field("until"), 1),
         destroyed: grid.down("#destroyed")?.pressed && 1,
@@ -378,17 +557,19 @@
       return position ? ask(position) : ask().catch(askOwnNode);
     }
 
-    async function nextPage(before, onRetry) {
+    async function nextPage(before, skipsEmpty, onRetry) {
       const parameters = filters();
       let page = { source, older: before };
       let count = 0;
+      let isShort;
       const changes = [];
       do {
         page = await pageAfter(page, parameters, onRetry);
         newestSource = before || count ? newestSource : page.source;
-        const more = { source: page.source, isFoundBySetting: !!parameters.setting };
-        changes.push(...page.changes.map((row) => ({ ...row, ...more })));
-      } while ((!changes.length || page.older > VERSION_MARK) && page.older && ++count < EMPTY_PAGES_MAX);
+        const more = (row) => ({ source: page.source, isFoundBySetting: !isInHeading(row, parameters.search) });
+        changes.push(...page.changes.map((row) => ({ ...row, ...more(row) })));
+        isShort = page.older > VERSION_MARK || (skipsEmpty && !changes.length);
+      } while (isShort && page.older && ++count < EMPTY_PAGES_MAX);
       return { ...page, changes };
     }
 
@@ -418,32 +599,69 @@
       grid.down("#trouble").setHidden(!notes.length);
     }
 
+    // ExtJS adds a field to the rows that it gets.
+    function show(page, rows) {
+      ({ source, older } = page);
+      if (!isEqual(rows, shown) || !rows.length) {
+        const selected = grid.getSelection()[0]?.data;
+        shown = rows;
+        grid.getStore().loadData(rows.map((row) => ({ ...row })));
+        const place = rows.findIndex((row) => isSameRow(row, selected));
+        if (place >= 0) {
+          grid.getSelectionModel().select(place);
+        }
+      }
+      const hasOthers = rows.some((row) => row.user === ANOTHER_USER);
+      showNotes([...(page.notes ?? []), ...(hasOthers ? [USER_HINTS[ANOTHER_USER]] : [])]);
+      grid.down("#older").setDisabled(!older);
+    }
+
     async function load(before) {
       const thisLoad = ++newestLoad;
       const isWanted = () => !grid.destroyed && thisLoad === newestLoad;
       const onRetry = (error) => isWanted() && showNotes([`Waiting: ${error.message}`]);
       grid.down("#older").setDisabled(true);
-      const page = await nextPage(before, onRetry).catch((error) => ({ error }));
+      isLoading = true;
+      const page = await nextPage(before, true, onRetry).catch((error) => ({ error }));
       if (!isWanted()) {
         return;
       }
-      showNotes(page.error ? [page.error.message] : (page.notes ?? []));
-      if (!page.error) {
-        ({ source, older } = page);
-        grid.getStore().loadData(page.changes, before > 0);
-      } else if (!before) {
-        older = 0;
-        grid.getStore().loadData([]);
+      isLoading = false;
+      if (page.error) {
+        show({ source, older: before, notes: [page.error.message] }, before ? shown : []);
+      } else {
+        show(page, before ? [...shown, ...page.changes] : page.changes);
       }
-      grid.down("#older").setDisabled(!older);
+    }
+
+    // Reads the first page again, and keeps the older rows if they join it.
+    async function follow() {
+      if (document.hidden || isLoading) {
+        return;
+      }
+      const thisLoad = newestLoad;
+      isLoading = true;
+      const page = await nextPage(0, false).catch((error) => ({ error }));
+      if (grid.destroyed || thisLoad !== newestLoad) {
+        return;
+      }
+      isLoading = false;
+      if (page.error) {
+        show({ source, older, notes: [`The list may be out of date: ${page.error.message}`] }, shown);
+        return;
+      }
+      const end = shown.findLastIndex((row) => isSameRow(row, page.changes.at(-1))) + 1;
+      const kept = page.older && (end || !page.changes.length) ? shown.slice(end) : [];
+      show(kept.length ? { ...page, source, older } : page, [...page.changes, ...kept]);
     }
 
     const reload = () => load(0);
     const report = (error) => tell(gettext("Error"), [error.message]);
     return {
       reload,
+      follow,
       loadOlder: () => load(older),
-      undo: () => previewUndo(grid.getSelection()[0].data, reload).catch(report),
+      undo: () => previewUndo(grid.getSelection()[0].data, path, reload).catch(report),
       save: () => save().catch(report),
       blame: () => showBlame(path, newestSource, grid.getStore().getRange()).catch(report),
       findings: () => showFindings(newestSource).catch(report),
@@ -477,9 +695,11 @@
       button("save", "Save CSV", "save", { tooltip: "All rows of the filter, also those that are not loaded" }),
       ...ownButtons[type],
     ];
+    const kinds = KINDS.filter((kind) => type === "datacenter" || kind[2]?.includes(type)).map((it) => [it[1], it[0]]);
     const fields = [
-      filter("textfield", "user", gettext("User"), { maxLength: 128, enforceMaxLength: true }),
-      filter("textfield", "setting", "Setting", { maxLength: 128, enforceMaxLength: true }),
+      filter("textfield", "search", gettext("Search"), { width: 200, maxLength: 128, enforceMaxLength: true }),
+      filter("combobox", "kind", "Kind", { width: 160, editable: false, store: [["", gettext("All")], ...kinds] }),
+      filter("textfield", "user", "Changed by", { maxLength: 128, enforceMaxLength: true }),
       filter("datefield", "since", gettext("Since"), { format: "Y-m-d" }),
       filter("datefield", "until", gettext("Until"), { format: "Y-m-d" }),
     ];
@@ -490,7 +710,7 @@
       iconCls: "fa fa-clock-o",
       bufferedRenderer: false,
       store: { fields: ["number", "changeName", "time", "user", "node", "object", "action", "summary", "settings"] },
-      viewConfig: { enableTextSelection: true, emptyText: "No changes" },
+      viewConfig: { enableTextSelection: true, emptyText: "No changes", preserveScrollOnRefresh: true },
       columns: changeColumns(type === "guest"),
       dockedItems: [
         { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: buttons },
@@ -502,10 +722,13 @@
         afterrender: (grid) => {
           grid.jpmxcfs = listing(grid, path);
           grid.jpmxcfs.reload();
+          grid.jpmxcfs.timer = setInterval(grid.jpmxcfs.follow, FOLLOW_MILLIS);
         },
+        destroy: (grid) => clearInterval(grid.jpmxcfs?.timer),
+        itemclick: (view, record, element) => element.scrollIntoView({ block: "nearest" }), // it has just opened
         resize: fold,
         selectionchange: function (model, selected) {
-          this.down("#undo").setDisabled(!selected[0]?.data.guest);
+          this.down("#undo").setDisabled(!selected[0]?.data.guest && !selected[0]?.data.kind);
         },
       },
     };

@@ -36,6 +36,8 @@ my %NODE = (node => { type => 'string', format => 'pve-node', description => 'Th
 my %FILTERS = (
     user => optional('string', 'A part of the name of the user.', maxLength => 128),
     setting => optional('string', 'A part of the name of a setting.', maxLength => 128),
+    search => optional('string', "Words in the object, summary, name or settings of a row.", maxLength => 128),
+    kind => optional('string', 'Only these kinds of objects, with commas.', pattern => '[a-z,-]{1,256}'),
     since => optional('integer', 'The earliest time, in seconds since 1970.', minimum => 0, maximum => 1 << 40),
     until => optional('integer', 'The latest time, in seconds since 1970.', minimum => 0, maximum => 1 << 40),
     before => optional('integer', "The value 'older' of the page before.", minimum => 0, maximum => 1 << 53),
@@ -156,18 +158,28 @@ sub other_objects {
     return map { ($_ || (), "$_/*") } keys %below;
 }
 
+sub user_for_everything {
+    return { %{ user_for_guests(other_objects()) }, users => [readable_users()] };
+}
+
 sub changes {
     my ($parameters, $user) = @_;
     my %query = (
         guest => 0 + ($parameters->{vmid} // 0),
+        kinds => [split /,/, $parameters->{kind} // ''],
         destroyed => $parameters->{destroyed} ? JSON::PP::true : JSON::PP::false,
-        (map { ($_ => '' . ($parameters->{$_} // '')) } qw(node user setting)),
+        (map { ($_ => '' . ($parameters->{$_} // '')) } qw(node user setting search)),
         (map { ($_ => 0 + ($parameters->{$_} // 0)) } qw(since until before limit)),
     );
     my @others = grep { $_ ne PVE::INotify::nodename() } recording_nodes();
     my @elsewhere = map { +{ %$_{qw(after last endMillis)} } } periods_of(@others);
     my %request = (user => $user, query => \%query, elsewhere => \@elsewhere);
-    return Jpmxcfs::Daemon::ask({ request => 'tab-changes', %request });
+    my $page = Jpmxcfs::Daemon::ask({ request => 'tab-changes', %request });
+    # An older daemon ignores these filters.
+    if ((length $query{search} || @{ $query{kinds} }) && any { !defined $_->{kind} } @{ $page->{changes} }) {
+        Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs cannot search; upgrade it');
+    }
+    return $page;
 }
 
 sub add_route {
@@ -207,7 +219,7 @@ add_route(
     description => 'The changes in the whole datacenter, the newest first.',
     needs => ['/', ['Sys.Audit']],
     takes => { %FILTERS, destroyed => optional('boolean', 'Only the destructions of guests.') },
-    code => sub { changes($_[0], { %{ user_for_guests(other_objects()) }, users => [readable_users()] }) },
+    code => sub { changes($_[0], user_for_everything()) },
 );
 
 add_route(
@@ -260,6 +272,26 @@ add_route(
         return Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, $plan->{notes}[0], errors => { undone => 1 });
     },
 );
+
+# Each tab has this route, with its own permission.
+for my $tab (
+    ['plan', 'changes', ['/', ['Sys.Audit']], {}],
+    ['node_plan', 'nodes/{node}', ['/nodes/{node}', ['Sys.Audit']], \%NODE],
+    ['guest_plan', 'guests/{vmid}', ['/vms/{vmid}', ['VM.Audit']], \%GUEST],
+) {
+    my ($name, $path, $needs, $takes) = @$tab;
+    add_route(
+        name => $name,
+        path => "$path/plan",
+        description => 'The requests that would undo a change of other objects than guests. Nothing is changed.',
+        needs => $needs,
+        takes => { %$takes, %CHANGE },
+        code => sub {
+            my %request = (user => user_for_everything(), change => 0 + $_[0]{change});
+            return Jpmxcfs::Daemon::ask({ request => 'tab-plan', %request });
+        },
+    );
+}
 
 add_route(
     name => 'findings',

@@ -42,10 +42,12 @@ class Grid {
   setLoading() {}
   getStore() { return this; }
   getRange() { return this.rows.map((data) => ({ data })); }
-  getSelection() { return this.selected; }
+  getSelection() { return this.selected ?? []; }
+  getSelectionModel() { return this; }
 
-  loadData(rows, isMore) {
-    this.rows = isMore ? [...this.rows, ...rows] : rows;
+  loadData(rows) {
+    this.rows = rows;
+    this.selected = [];
     showRows(this.config.columns, this.rows);
   }
 
@@ -89,6 +91,7 @@ class Config {
 Object.assign(window, {
   Blob: function (parts) { return parts; },
   gettext: (text) => text,
+  setInterval: (tick) => (window.tick = tick), // the test calls it
   PVE: { panel: { Config } },
   Ext: {
     state: { Manager: { get: () => ({ dc: { "Sys.Audit": 1 }, nodes: {} }) } },

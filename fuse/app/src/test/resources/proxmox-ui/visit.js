@@ -1,5 +1,5 @@
 // A user's visit to the tab. TabScriptIT compares the log with visit.txt.
-/* global PVE, answers, dialogs, log */
+/* global PVE, answers, dialogs, log, tick */
 (async function () {
   const HTML = "<img alt=x>";
   const settled = () => new Promise((resolve) => setTimeout(resolve, 4000)); // of the browser's virtual time
@@ -90,6 +90,42 @@
     grid = panel({ id: "root" }).open("jpmxcfs-history");
   });
   await step("findings", [{ findings: [{ place: HTML, text: HTML }] }], () => grid.press("findings"));
+  const grant = { ...row, number: 9, changeName: "bcdfghjk", user: "another user", object: "permission / bob@pve" };
+  Object.assign(grant, { kind: "permission", summary: "granted", settings: [{ name: HTML, after: "propagate" }] });
+  const slow = { status: 503, message: "jpmxcfs on node1 does not answer within 2 s" };
+  await step("search, after a late answer", [slow, page(0, grant, creation)], () => grid.type("search", "bob"));
+  const rule = { ...grant, number: 12, changeName: "lmnpqrst", object: "firewall", kind: "firewall" };
+  rule.settings = [{ name: "rules", before: "|IN DROP" }];
+  grid.select(0);
+  await step("a new change appears, and older rows stay", [page(9, rule, grant)], tick);
+  await step("nothing is new", [page(9, rule, grant)], tick);
+  await step("following fails", Array(2).fill({ status: 503, message: "gone" }), tick);
+  const call = (method, route, parameters, rules) => ({
+    request: { method, route, parameters, lists: [] },
+    editsRules: !!rules,
+    rules: rules ?? [],
+  });
+  const acl = (more) => call("SET", "/access/acl", { path: "/", ...more });
+  const steps = [
+    { text: "pool a#b: created", call: call("CREATE", "/pools", {}), back: [call("DELETE", "/pools/a#b", { x: 1 })] },
+    { text: `${HTML} granted`, call: acl(), back: [acl({ delete: 1 })] },
+    { text: "rule removed", call: call("DELETE", "/fw/rules/0", {}, [{ action: "DROP", enable: "1" }]), back: [] },
+  ];
+  const whole = { source: "node2", objects: [grant], steps, command: "jpmxcfs undo bcdfghjk" };
+  await step("preview of the selected permission", [whole], () => grid.press("undo"));
+  const send = dialogs.at(-1).buttons[0].handler;
+  const rules = [{ pos: 0, enable: 1, action: "DROP", digest: "d3" }];
+  const denied = { status: 403, message: "denied" };
+  const finished = { ...whole, steps: [], undone: true };
+  await step("its undo", [whole, null, null, rules, null, finished, page(0)], send);
+  await step("the plan is out of date", [{ ...whole, steps: steps.slice(1) }, page(0)], send);
+  await step("other rules", [whole, null, null, [...rules, ...rules], null, null, whole, page(0)], send);
+  await step("a step cannot be set back", [whole, null, null, rules, denied, null, denied, page(0)], send);
+  await step("no answer", [whole, null, { status: 596, message: "timeout" }, page(0, grant)], send);
+  await step("only the shell can", [{ ...whole, steps: [] }], () => {
+    grid.select(0);
+    grid.press("undo");
+  });
   const ofNode3 = { ...page(0, undoable), source: "node3" };
   const dead = { status: 503, message: "dead" };
   await step("the chosen node is dead, and another continues", [dead, page(2 ** 52 + 9), ofNode3], () => {

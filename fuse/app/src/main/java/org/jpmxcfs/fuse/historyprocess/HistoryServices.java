@@ -159,6 +159,9 @@ final class HistoryServices {
                         tab.undo(
                                 request.user(), request.guest(), request.change(), request.only()));
         handlers.answer(
+                TabRequests.PlanWholeUndo.class,
+                request -> tab.plan(request.user(), request.change()));
+        handlers.answer(
                 TabRequests.ListFindings.class,
                 request ->
                         HistoryTab.findings(request.user(), () -> Findings.of(findings.faults())));

@@ -20,10 +20,13 @@ import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * What one user may see of the history. A file that is not listed here is hidden, and so is the
@@ -33,13 +36,13 @@ final class AllowList {
     static final String ANOTHER_USER = "another user";
 
     private static final String SDN_APPLIED = "sdn/.running-config";
+    private static final String METRIC_SERVERS = "status.cfg";
 
     /** Of these files the tab only says that they have changed. */
     private static final Pattern NAMED_FILES =
             Pattern.compile(
                     """
-                    status\\.cfg
-                    | (corosync|ceph|multipath-overrides|vzdump|virtual-guest/cpu-models)\\.conf
+                    (corosync|ceph|multipath-overrides|vzdump|virtual-guest/cpu-models)\\.conf
                     | vzdump\\.cron""",
                     Pattern.COMMENTS);
 
@@ -47,7 +50,7 @@ final class AllowList {
     private static final Pattern ROUTING_FILES =
             Pattern.compile("sdn/(fabrics|route-maps|prefix-lists)\\.cfg");
 
-    /** The same for all mappings, among which Proxmox's permissions count notifications. */
+    /** The same for mappings and notifications, if the objects in them cannot be read. */
     private static final Pattern MAPPING_FILES =
             Pattern.compile("(notifications|mapping/[a-z]+)\\.cfg");
 
@@ -102,10 +105,7 @@ final class AllowList {
             if (allowsNameOf(file) || (isOpaque && allowsGuestOf(file))) {
                 files.add(withOnlyEntries(file, List.of()));
             }
-            List<SettingChange> passwords = passwordsIn(file);
-            if (!passwords.isEmpty()) {
-                files.add(withOnlyEntries(file, passwords));
-            }
+            secretsIn(file).ifPresent(files::add);
             file.withOnly(objectsOf(file)).ifPresent(files::add);
         }
         return new Change(change.head(), files, change.reassignment())
@@ -118,6 +118,32 @@ final class AllowList {
                         .toList();
     }
 
+    /** Whether a change is only of settings that the user sees, with their whole values. */
+    boolean showsAllOf(Change change) throws IOException {
+        for (ChangedObject object : change.objects()) {
+            for (ChangedObject one :
+                    Stream.concat(Stream.of(object), object.dependents().stream()).toList()) {
+                if (!one.isRoutine()
+                        && (one.sections().isEmpty()
+                                || !objectsOf(one.file()).containsAll(one.sections())
+                                || !one.sections().stream().allMatch(AllowList::showsValues))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    static boolean showsValues(ObjectChange object) {
+        return Disclosure.TAB.of(object).settings().stream()
+                .flatMap(it -> Stream.concat(it.before().stream(), it.after().stream()))
+                .noneMatch(value -> value.contains(SecretSettings.MASK));
+    }
+
+    boolean mayRead(ObjectKey key) throws IOException {
+        return privileges.mayRead(key);
+    }
+
     /** Whether the user may know that a file has changed, without its content. */
     private boolean allowsNameOf(ChangedFile file) {
         String path = file.path();
@@ -128,29 +154,47 @@ final class AllowList {
             return user.hasThroughout("/sdn", "SDN.Audit");
         }
         if (MAPPING_FILES.matcher(path).matches()) {
-            return user.auditsAllMappings();
+            return user.auditsAllMappings() && hasNoKnownObjects(file);
+        }
+        if (path.equals(METRIC_SERVERS)) {
+            return user.auditsDatacenter() && hasNoKnownObjects(file);
+        }
+        if (file.isCertificate()) {
+            return user.auditsDatacenter() || user.auditsNode(nodeIn(path));
         }
         if (NAMED_FILES.matcher(path).matches()) {
             return user.auditsDatacenter();
         }
         return OBJECT_FILES.matcher(path).matches()
                 && (user.hasObjectPaths()
-                        ? file.objects().stream().allMatch(it -> it.key().kind().isUnknown())
-                                && user.auditsEverything()
+                        ? hasNoKnownObjects(file) && user.auditsEverything()
                         : user.auditsDatacenter());
     }
 
-    /** Whose passwords have changed, which Proxmox tells in the cluster log. */
-    private List<SettingChange> passwordsIn(ChangedFile file) throws IOException {
-        List<SettingChange> passwords = new ArrayList<>();
-        if (user.readsLog() && EntryFile.at(file.path()).equals(Optional.of(EntryFile.PASSWORDS))) {
-            for (SettingChange entry : file.entries()) {
-                if (privileges.mayRead(EntryFile.PASSWORDS.keyOf(entry.name()))) {
-                    passwords.add(entry);
-                }
+    private static boolean hasNoKnownObjects(ChangedFile file) {
+        return file.objects().stream().allMatch(it -> it.key().kind().isUnknown());
+    }
+
+    private static String nodeIn(String path) {
+        return path.startsWith(GuestPath.NODES) ? path.split("/", -1)[1] : "";
+    }
+
+    /** Whose secrets have changed, for a user who may read the cluster log and their owners. */
+    private Optional<ChangedFile> secretsIn(ChangedFile file) throws IOException {
+        if (!user.readsLog() || !TreePaths.isPrivate(file.path()) || file.isDirectory()) {
+            return Optional.empty();
+        }
+        Optional<ObjectKey> owner = SecretOwners.ofFile(file.path());
+        List<SettingChange> entries = new ArrayList<>();
+        for (SettingChange entry : file.entries()) {
+            ObjectKey key = EntryFile.at(file.path()).orElseThrow().keyOf(entry.name());
+            if (key.kind() == ObjectKind.FILE ? user.auditsDatacenter() : privileges.mayRead(key)) {
+                entries.add(entry);
             }
         }
-        return passwords;
+        return !entries.isEmpty() || (owner.isPresent() && privileges.mayRead(owner.get()))
+                ? Optional.of(withOnlyEntries(file, entries))
+                : Optional.empty();
     }
 
     /** A file without its objects, and without the name that it had before a move. */

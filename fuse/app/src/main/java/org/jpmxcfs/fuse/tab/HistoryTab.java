@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -16,11 +16,11 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
-import org.jpmxcfs.fuse.history.undo.ReversingEdits;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
@@ -32,6 +32,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -62,9 +63,6 @@ public record HistoryTab(
     private static final Duration ANNOUNCEMENT_MAX = Duration.ofSeconds(20);
 
     private static final int BATCH_CHANGES = 50;
-
-    /** So many changes before a batch are read, too, to find those that its edits reverse. */
-    private static final int LOOKBACK_CHANGES = 50;
 
     private static final int PAGE_ROWS_MAX = 500;
 
@@ -111,6 +109,11 @@ public record HistoryTab(
                 reader -> plan(reader, user, present(reader.view(), user, guest), number, only));
     }
 
+    /** Plans to undo a whole change, of which the user sees at least a part. */
+    public TabPlan plan(TabUser user, long number) throws IOException {
+        return read(reader -> planWhole(reader, user, number));
+    }
+
     /** The findings of {@code check}. They name objects of all kinds. */
     public static Findings findings(TabUser user, Supplier<Findings> check)
             throws RefusedException {
@@ -151,18 +154,17 @@ public record HistoryTab(
         ChangeQuery whole = ChangeQuery.of(subject, filter(query, 0));
         PageBounds bounds = new PageBounds(view.coverage(), whole, query.before(), elsewhere);
         TabRows shown = new TabRows(new AllowList(user, view, node), query);
+        Set<ObjectKind> kinds =
+                query.guest() == 0 ? Set.of() : Set.of(ObjectKind.values()); // adds permissions
         long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
         List<TabChanges.Row> rows = new ArrayList<>();
         int count = 0;
         long before = bounds.before();
         do {
-            List<Change> read =
-                    view.newest(
-                            ChangeQuery.of(subject, filter(query, before)),
-                            LOOKBACK_CHANGES + BATCH_CHANGES);
-            Map<Long, ReversingEdits.Reversed> reversed = ReversingEdits.in(read);
             List<Change> batch =
-                    read.subList(Math.max(0, read.size() - BATCH_CHANGES), read.size());
+                    view.newest(
+                            ChangeQuery.of(subject, filter(query, before)).ofKinds(kinds),
+                            BATCH_CHANGES);
             for (int i = batch.size() - 1; i >= 0; i--) {
                 ChangeHead head = batch.get(i).head();
                 if (bounds.isPassed(head)) {
@@ -173,7 +175,7 @@ public record HistoryTab(
                     return page(bounds, rows, before);
                 }
                 if (!bounds.isShownAlready(head)) {
-                    count += rows.addAll(shown.of(batch.get(i), reversed)) ? 1 : 0;
+                    count += rows.addAll(shown.of(batch.get(i))) ? 1 : 0;
                 }
                 before = head.number();
             }
@@ -215,6 +217,42 @@ public record HistoryTab(
                 .filter(guest -> !guest.isDestroyed() && user.auditsGuest(id))
                 .findFirst()
                 .orElseThrow(() -> new RefusedException("there is no guest " + id, ""));
+    }
+
+    private TabPlan planWhole(HistoryReader reader, TabUser user, long number) throws IOException {
+        HistoryView view = reader.view();
+        AllowList allowed = new AllowList(user, view, node);
+        Optional<Change> found = view.change(number);
+        if (found.isEmpty()
+                || allowed.objectsOf(found.get()).stream().allMatch(ChangedObject::isRoutine)) {
+            throw new RefusedException("there is no change " + number, "reload the list");
+        }
+        Change change = found.get();
+        if (change.head().takeover().isPresent()
+                || change.files().stream().anyMatch(ChangedFile::isOfGuest)
+                || !allowed.showsAllOf(change)) {
+            return TabPlan.forShell(node, change);
+        }
+        // Reasons and findings may name objects of any kind.
+        String reason =
+                "change %s cannot be undone: it conflicts with the present configuration"
+                        .formatted(change.head().label());
+        try {
+            UndoPlan plan =
+                    reader.planUndo(
+                            RestorationTarget.of(tree),
+                            new UndoOptions(false, allowed::author, false, List.of(), false),
+                            undo -> undo.of(number));
+            return TabPlan.of(node, change, plan, allowed, view.guests());
+        } catch (RefusedException refused) {
+            // To the planner, an object that ordinary requests have brought back is another one.
+            if (TabPlan.isOutOfEffect(change, tree)) {
+                return new TabPlan(node, List.of(), List.of(), TabPlan.commandFor(change), true);
+            }
+            throw new RefusedException(
+                    user.auditsEverything() ? refused.reason() : reason,
+                    "'%s' in a root shell says what to do".formatted(TabPlan.commandFor(change)));
+        }
     }
 
     private TabUndo plan(

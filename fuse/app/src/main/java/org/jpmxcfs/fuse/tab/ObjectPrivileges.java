@@ -19,6 +19,7 @@ final class ObjectPrivileges {
     private static final String USER_MODIFY = "User.Modify";
     private static final String GROUP_ALLOCATE = "Group.Allocate";
     private static final String DATASTORE_ALLOCATE = "Datastore.Allocate";
+    private static final String MAPPING_AUDIT = "Mapping.Audit";
     private static final String GROUPS = "/access/groups";
     private static final String ZONES = "/sdn/zones";
 
@@ -45,6 +46,7 @@ final class ObjectPrivileges {
                     HA_RESOURCE,
                     HA_GROUP,
                     HA_RULE,
+                    METRIC_SERVER,
                     MULTIPATH ->
                     user.auditsDatacenter();
             case USER -> mayReadUser(name);
@@ -70,8 +72,16 @@ final class ObjectPrivileges {
             case SDN_CONTROLLER -> mayReadSdn("/sdn/controllers/" + name);
             case IPAM -> mayReadSdn("/sdn/ipams/" + name);
             case SDN_DNS -> mayReadSdn("/sdn/dns/" + name);
+            case NOTIFICATION -> user.hasAny("/mapping/notifications", MAPPING_AUDIT);
+            case PCI_MAPPING -> mayReadMapping("pci/" + name);
+            case USB_MAPPING -> mayReadMapping("usb/" + name);
+            case DIRECTORY_MAPPING -> mayReadMapping("dir/" + name);
             default -> false;
         };
+    }
+
+    private boolean mayReadMapping(String path) {
+        return user.hasAny("/mapping/" + path, MAPPING_AUDIT, "Mapping.Use", "Mapping.Modify");
     }
 
     private boolean mayReadUser(String name) {

@@ -135,6 +135,7 @@ final class PageBounds {
                 "",
                 "",
                 Gap.OBJECT,
+                "",
                 "not recorded",
                 gap.words(ZoneId.systemDefault()),
                 List.of(),

@@ -17,8 +17,9 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
      * @param changeName the same on every node
      * @param time in seconds since 1970
      * @param user empty if it is unknown
+     * @param kind of the object, such as {@code permission}
      * @param summary in the words of {@code jpmxcfs history}
-     * @param guest the id of the guest if the change may be undone in the tab, otherwise 0
+     * @param guest the id of the guest if the change is an edit of its settings, otherwise 0
      * @param choices the settings to which that undo may be limited
      */
     public record Row(
@@ -28,6 +29,7 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
             String user,
             String node,
             String object,
+            String kind,
             String action,
             String summary,
             List<Setting> settings,

@@ -1,7 +1,10 @@
 package org.jpmxcfs.fuse.tab;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /**
  * Selects the changes of one tab. 0 and the empty text stand for no limit.
@@ -13,6 +16,8 @@ import java.util.Objects;
  * @param before only changes with a lower number
  * @param destroyed only the destructions of guests
  * @param limit how many changes
+ * @param search words that must all occur in a row: in its object, summary, name or settings
+ * @param kinds labels of kinds of objects
  */
 public record TabQuery(
         long guest,
@@ -23,7 +28,9 @@ public record TabQuery(
         long until,
         long before,
         boolean destroyed,
-        int limit) {
+        int limit,
+        String search,
+        List<String> kinds) {
     private static final int LIMIT_DEFAULT = 50;
     private static final int LIMIT_MAX = 200;
 
@@ -32,6 +39,37 @@ public record TabQuery(
         user = Objects.requireNonNullElse(user, "");
         setting = Objects.requireNonNullElse(setting, "");
         limit = limit <= 0 ? LIMIT_DEFAULT : Math.min(limit, LIMIT_MAX);
+        search = Objects.requireNonNullElse(search, "");
+        kinds = Objects.requireNonNullElse(kinds, List.of());
+    }
+
+    /** A query without a search, for all kinds. */
+    public TabQuery(
+            long guest,
+            String node,
+            String user,
+            String setting,
+            long since,
+            long until,
+            long before,
+            boolean destroyed,
+            int limit) {
+        this(guest, node, user, setting, since, until, before, destroyed, limit, "", List.of());
+    }
+
+    /** It looks only at the text that the user gets, so it finds nothing that is hidden. */
+    boolean wants(TabChanges.Row row) {
+        StringJoiner text =
+                new StringJoiner("\n").add(row.object()).add(row.summary()).add(row.changeName());
+        for (TabChanges.Setting one : row.settings()) {
+            text.add(one.name())
+                    .add(Objects.toString(one.before(), ""))
+                    .add(Objects.toString(one.after(), ""));
+        }
+        return (kinds.isEmpty() || kinds.contains(row.kind()))
+                && (setting.isEmpty() || !row.settings().isEmpty())
+                && Stream.of(search.split("\\s+", -1))
+                        .allMatch(word -> contains(text.toString(), word));
     }
 
     boolean wantsUser(String shown) {

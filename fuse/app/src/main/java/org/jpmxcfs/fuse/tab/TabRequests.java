@@ -38,6 +38,10 @@ public final class TabRequests {
         }
     }
 
+    /** Asks how the History tab can undo any other change. Nothing is changed. */
+    @JsonTypeName("tab-plan")
+    public record PlanWholeUndo(TabUser user, long change) implements Request<TabPlan> {}
+
     /** Asks for the findings of {@code check}. */
     @JsonTypeName("tab-findings")
     public record ListFindings(TabUser user) implements Request<Findings> {}

@@ -12,7 +12,6 @@ import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.ChosenSettings;
-import org.jpmxcfs.fuse.history.undo.ReversingEdits.Reversed;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -53,33 +52,29 @@ record TabRows(AllowList allowed, TabQuery query) {
 
     private static final int VALUE_CHARACTERS_MAX = 2_000;
 
-    /**
-     * The rows of a change; none if it is hidden or does not match.
-     *
-     * @param reversed by the number of an edit, the change that it reverses
-     */
-    List<Row> of(Change change, Map<Long, Reversed> reversed) throws IOException {
+    /** The rows of a change; none if it is hidden or does not match. */
+    List<Row> of(Change change) throws IOException {
         ChangeHead head = change.head();
         if (!query.wantsUser(allowed.author(head)) || !query.wantsTime(seconds(head))) {
             return List.of();
         }
-        Optional<Reversed> undone = Optional.ofNullable(reversed.get(head.number()));
+
         List<Row> rows = new ArrayList<>();
         for (ChangedObject object : allowed.objectsOf(change)) {
             if (!object.isRoutine() && (!query.destroyed() || object.has(Event.Destroyed.class))) {
-                rows.add(row(head, object, undone));
+                rows.add(row(head, object));
             }
         }
-        rows.removeIf(row -> !query.setting().isEmpty() && row.settings().isEmpty());
+        rows.removeIf(row -> !query.wants(row));
         if (rows.size() > ROWS_MAX) {
             String more = "and %d more".formatted(rows.size() - ROWS_MAX);
             rows.subList(ROWS_MAX, rows.size()).clear();
-            rows.add(row(head, more, CHANGED, CHANGED, List.of(), 0, List.of()));
+            rows.add(row(head, more, "", CHANGED, CHANGED, List.of(), 0, List.of()));
         }
         return rows;
     }
 
-    private Row row(ChangeHead head, ChangedObject object, Optional<Reversed> undone) {
+    private Row row(ChangeHead head, ChangedObject object) {
         List<Setting> settings = new ArrayList<>();
         object.sections().forEach(section -> settings.addAll(settingsOf(section)));
         settings.removeIf(setting -> !query.wantsSetting(setting.name()));
@@ -100,19 +95,25 @@ record TabRows(AllowList allowed, TabQuery query) {
         long guest = isUndoable ? object.key().guest().orElse(0) : 0;
         String action = isFirstSeen ? "first seen" : word;
         String summary = isFirstSeen ? action : ChangeWords.of(head, object).what();
-        // The tab undoes by ordinary requests, which have no mark of an undo.
-        if (isUndoable && undone.isPresent() && head.undo().isEmpty()) {
-            summary = "undo of " + undone.get().label() + ": " + summary;
-        }
+
         List<String> choices = isUndoable ? ChosenSettings.namesIn(object.sections()) : List.of();
         // Unused disks follow from the others.
         choices = choices.stream().filter(name -> !Disk.isUnused(name)).toList();
-        return row(head, object.label(), action, summary, settings, guest, choices);
+        return row(
+                head,
+                object.label(),
+                object.key().kind().label(),
+                action,
+                summary,
+                settings,
+                guest,
+                choices);
     }
 
     private Row row(
             ChangeHead head,
             String object,
+            String kind,
             String action,
             String summary,
             List<Setting> settings,
@@ -125,6 +126,7 @@ record TabRows(AllowList allowed, TabQuery query) {
                 allowed.author(head),
                 allowed.node(head),
                 object,
+                kind,
                 action,
                 summary,
                 settings,

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -133,6 +134,80 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
+    void shouldSearchOnlyWhatTheUserSees() throws IOException {
+        for (String words : List.of("carol", "vault", "NoAccess except", "101", "dmz")) {
+            List<Row> all = rows(author, search(words));
+            assertFalse(all.isEmpty(), words);
+
+            for (Verdict verdict : verdicts) {
+                String name = verdict.user().name() + " " + words;
+                assertEquals(
+                        verdict.expectedOf(all), objectsOf(rows(verdict, search(words))), name);
+            }
+        }
+        assertEquals(List.of(), rows(author, search("SECRET")));
+        assertEquals(Set.of("pool lab", "pool web"), objectsOf(rows(author, search("", "pool"))));
+        assertEquals(
+                Set.of("permission /pool/web @ops"),
+                objectsOf(rows(author, search("ops web", "permission", "role"))));
+    }
+
+    @Test
+    void shouldTellOfASecretOnlyWhoReadsTheLogAndItsOwner() throws IOException {
+        String factors =
+                "{'users':{'carol@pve':{'totp':[{'id':'a','entry':'SECRET'}]},'dave@pve':{'recovery':{'secret':'SECRET'}}}}";
+        history.save(AUTHOR, "priv/tfa.cfg", factors.replace('\'', '"'));
+        history.save(AUTHOR, "priv/storage/nas.pw", "SECRET\n");
+        history.save(AUTHOR, "priv/realm/sso.pw", "SECRET\n");
+        tab = history.tab();
+
+        for (Verdict verdict : verdicts) {
+            Set<String> expected = verdict.expected();
+            expected.retainAll(
+                    verdict.knowsAuthor()
+                            ? Set.of("user carol@pve", "user dave@pve", "storage nas", "realm sso")
+                            : Set.of());
+            List<Row> rows = new ArrayList<>(rows(verdict, search("second factor added")));
+            rows.addAll(rows(verdict, search("password set")));
+            rows.removeIf(row -> !row.settings().isEmpty());
+
+            assertEquals(expected, objectsOf(rows), verdict.user().name());
+        }
+    }
+
+    @Test
+    void shouldPlanAnUndoOnlyForWhoReadsItsObject() throws IOException {
+        Map<String, String> edits =
+                Map.of(
+                        "permission /storage/vault store@pve", "PVEDatastoreAdmin",
+                        "pool web", "100,102",
+                        "group ops", "team ops");
+        Map<Long, String> changes = new HashMap<>();
+        String users = files.get("user.cfg");
+        for (Map.Entry<String, String> edit : edits.entrySet()) {
+            users =
+                    users.replace(
+                            edit.getValue(), edit.getKey().startsWith("pool") ? "100" : "Look");
+            changes.put(history.save(AUTHOR, "user.cfg", users), edit.getKey());
+        }
+        tab = history.tab();
+
+        for (Verdict verdict : verdicts) {
+            for (Map.Entry<Long, String> change : changes.entrySet()) {
+                String name = verdict.user().name() + " " + change.getValue();
+                if (verdict.readable().contains(change.getValue())) {
+                    assertFalse(tab.plan(verdict.user(), change.getKey()).steps().isEmpty(), name);
+                } else {
+                    assertThrows(
+                            RefusedException.class,
+                            () -> tab.plan(verdict.user(), change.getKey()),
+                            name);
+                }
+            }
+        }
+    }
+
+    @Test
     void shouldFillEachPageWithReadableChangesOnly() throws IOException {
         for (Verdict verdict : verdicts) {
             List<Row> all = rows(verdict, filter("", ""));
@@ -202,6 +277,10 @@ class ProxmoxVerdictsTest {
                 }
             }
         }
+    }
+
+    private static TabQuery search(String words, String... kinds) {
+        return new TabQuery(0, "", "", "", 0, 0, 0, false, 0, words, List.of(kinds));
     }
 
     private static TabQuery filter(String user, String setting) {

@@ -313,15 +313,66 @@ class TabChangesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"mapping/pci.cfg", "notifications.cfg"})
-    void shouldNameAFileOfMappingsOnlyToWhoAuditsAllOfThem(String path) throws IOException {
-        history.save("a@pve", path, "gpu\n\tmap node=node1\n");
-        String auditor = "/=Sys.Audit /*=Mapping.Audit";
+    @CsvSource({
+        "mapping/usb.cfg, 'key|\tdescription ', /mapping/usb/key=Mapping.Use, usb-mapping key: description changed",
+        "notifications.cfg, 'smtp: m|\tserver ', /mapping/notifications=Mapping.Audit, notification m: server a -> b",
+        "status.cfg, 'graphite: g|\tserver ', /=Sys.Audit, metric-server g: server a -> b",
+        "priv/notifications.cfg, 'smtp: m|\tpassword ', /mapping/notifications=Mapping.Audit, notification m: secret changed",
+        "nodes/node1/pveproxy-ssl.pem, '', /nodes/node1=Sys.Audit, file nodes/node1/pveproxy-ssl.pem: certificate changed",
+        "priv/authorized_keys, 'ssh-rsa a|ssh-rsa ', '/=Sys.Audit,Sys.Syslog', file priv/authorized_keys: SSH key added"
+    })
+    void shouldSayInWordsWhatChangedOnlyToWhoMayReadIt(
+            String path, String text, String privilege, String words) throws IOException {
+        history.save("a@pve", path, text.replace('|', '\n') + "a\n");
+        history.save("a@pve", path, text.replace('|', '\n') + "b\n");
+        String others =
+                "/=Sys.Syslog /*=Sys.Audit /mapping/usb/other=Mapping.Audit /nodes/node2=Sys.Audit";
 
-        assertEquals(1, rows(user("c@pve", auditor), ALL).size());
-        for (String less : List.of("/=Sys.Audit /*=Sys.Audit", auditor + " /mapping/pci/gpu=")) {
-            assertEquals(List.of(), rows(user("c@pve", less), ALL), less);
+        Row row = rows(user("c@pve", others + " " + privilege), ALL).get(0);
+
+        assertEquals(words, row.object() + ": " + row.summary());
+        assertEquals(List.of(), rows(user("c@pve", others), ALL));
+    }
+
+    @Test
+    void shouldListEachSecondFactorAndNoLogin() throws IOException {
+        String totp = "{'id':'a','created':1,'entry':{'totp':'SECRET','last-count':%d}}";
+        for (String factors :
+                List.of(
+                        totp.formatted(1),
+                        totp.formatted(2),
+                        totp.formatted(2) + ",{'id':'b'}",
+                        "{'id':'b'}")) {
+            history.save(
+                    "a@pve",
+                    "priv/tfa.cfg",
+                    ("{'users':{'ann@pve':{'totp':[" + factors + "]}}}").replace('\'', '"'));
         }
+
+        assertEquals(
+                List.of("second factor removed", "second factor added", "second factor added"),
+                rows(user("c@pve", "/=Sys.Syslog /*=Sys.Audit"), ALL).stream()
+                        .map(Row::summary)
+                        .toList());
+    }
+
+    @Test
+    void shouldListThePermissionsOnAGuestInItsTabSinceItsCreation() throws IOException {
+        String grant = "acl:1:/vms/%d:%s@pve:PVEAuditor:\n";
+        String earlier = grant.formatted(100, "earlier");
+        history.save("a@pve", "user.cfg", earlier);
+        history.save("a@pve", WEB, "name: web\n");
+        history.save(
+                "a@pve",
+                "user.cfg",
+                earlier + grant.formatted(100, "bob") + grant.formatted(1000, "bob"));
+
+        assertEquals(
+                List.of("permission /vms/100 bob@pve", "vm 100 web"),
+                rows(user("c@pve", "/*=Sys.Audit /vms/100=VM.Audit"), ofGuest(100)).stream()
+                        .map(Row::object)
+                        .toList());
+        assertEquals(1, rows(OWNER, ofGuest(100)).size());
     }
 
     @ParameterizedTest

@@ -43,12 +43,15 @@ class TabPerlTest {
                 """
                 GET /
                 GET /changes / Sys.Audit
+                GET /changes/plan / Sys.Audit
                 GET /findings / Sys.Audit
                 GET /guests/{vmid} /vms/{vmid} VM.Audit
                 GET /guests/{vmid}/blame /vms/{vmid} VM.Audit
+                GET /guests/{vmid}/plan /vms/{vmid} VM.Audit
                 GET /guests/{vmid}/undo /vms/{vmid} VM.Audit
                 BELOW /jpmxcfs
                 GET /nodes/{node} /nodes/{node} Sys.Audit
+                GET /nodes/{node}/plan /nodes/{node} Sys.Audit
                 """;
 
         assertEquals(new CommandRun(0, routes, ""), run("/usr/bin/pvedaemon", "routes"));
@@ -140,6 +143,12 @@ class TabPerlTest {
                 String ofNode = patiently("node_changes", "node=node1");
                 String plan = patiently("undo", "vmid=100", "change=" + change);
                 String blame = patiently("blame", "vmid=100");
+                String found =
+                        patiently("node_changes", "node=node1", "search=-> web", "kind=ct,vm");
+                String whole = patiently("guest_plan", "vmid=100", "change=" + change);
+
+                assertTrue(found.contains("Größe -> web") && !found.contains("created"), found);
+                assertTrue(whole.contains("\"command\":\"jpmxcfs undo "), whole);
 
                 assertTrue(blame.contains("\"user\":\"carol@pve\",\"value\":\"web\""), blame);
                 assertTrue(ofGuest.contains("{\"after\":\"web\",\"before\":\"Größe\""), ofGuest);
@@ -345,6 +354,8 @@ class TabPerlTest {
         handlers.answer(
                 TabRequests.PlanUndo.class,
                 asked -> tab.undo(asked.user(), asked.guest(), asked.change(), asked.only()));
+        handlers.answer(
+                TabRequests.PlanWholeUndo.class, asked -> tab.plan(asked.user(), asked.change()));
         return handlers;
     }
 

@@ -148,7 +148,8 @@ final class HistoryGateway implements AutoCloseable {
     void addRelays(Handlers socket) {
         socket.relay("run", this::run);
         socket.relay("update-view", line -> relay(line, VIEW_WITHIN));
-        for (String name : List.of("tab-changes", "tab-blame", "tab-undo", "tab-findings")) {
+        for (String name :
+                List.of("tab-changes", "tab-blame", "tab-undo", "tab-plan", "tab-findings")) {
             socket.relay(name, line -> supervisor.relay(line, BRIEFLY));
         }
     }

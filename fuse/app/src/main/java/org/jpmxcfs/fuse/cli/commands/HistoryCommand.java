@@ -1,11 +1,15 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.commands.history.ChangeListing;
 import org.jpmxcfs.fuse.cli.commands.history.GitExport;
 import org.jpmxcfs.fuse.cli.commands.history.SupersededListing;
@@ -32,6 +36,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
@@ -96,8 +101,17 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Option(
             names = "--search",
             paramLabel = "TEXT",
-            description = "Only changes in which a value with this text came or went.")
+            description =
+                    "Only changes in which a value with this text came or went, changes of objects"
+                            + " and roles with it in their names, or the change with this name.")
     private String search;
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            split = ",",
+            description = "Only objects of these kinds, such as permission, user, storage or vm.")
+    private List<String> kinds = List.of();
 
     @Option(
             names = {"-n", "--lines"},
@@ -144,7 +158,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             names = "--objects",
             description =
                     "With --json: each change with its objects and settings, in place of the steps of"
-                            + " files. --setting and --search imply it.")
+                            + " files. --setting, --search and --kind imply it.")
     private boolean isByObjects;
 
     @Override
@@ -180,9 +194,10 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         if (changes.isContradictory()) {
             throw misuse("choose one of --oneline and --steps");
         }
-        boolean needsObjects = isByObjects || setting != null || search != null;
+        boolean needsObjects = isByObjects || setting != null || search != null || !kinds.isEmpty();
         if (needsObjects && changes.isBySteps(false)) {
-            throw misuse("--steps shows files: leave out --objects, --setting and --search");
+            throw misuse(
+                    "--steps shows files: leave out --objects, --setting, --search and --kind");
         }
         TreePath treePath = TreePath.of(path);
         HistoryService service = NodeHistory.of(dataDir.withJournalOf(treePath));
@@ -227,7 +242,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                         filter(listing.history(), any -> true),
                         Optional.ofNullable(setting),
                         Optional.ofNullable(search),
-                        changes.isAll());
+                        changes.isAll(),
+                        objectKinds());
         boolean hasPrinted =
                 withPatch
                         ? listing.printPatches(query, withPrivate)
@@ -236,6 +252,27 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             listing.requireKnown(subject);
         }
         return hasPrinted;
+    }
+
+    private Set<ObjectKind> objectKinds() {
+        Set<ObjectKind> all = EnumSet.noneOf(ObjectKind.class);
+        for (String label : kinds) {
+            all.add(
+                    ObjectKind.ofLabel(label)
+                            .orElseThrow(
+                                    () ->
+                                            misuse(
+                                                    "--kind: '%s' is none of %s"
+                                                            .formatted(
+                                                                    Printable.line(label),
+                                                                    Stream.of(ObjectKind.values())
+                                                                            .map(ObjectKind::label)
+                                                                            .collect(
+                                                                                    Collectors
+                                                                                            .joining(
+                                                                                                    ", "))))));
+        }
+        return all;
     }
 
     private void noteOtherGuests(List<GuestLife> withId) {
@@ -277,7 +314,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     }
 
     private void noteNothing() {
-        if (until != null || by != null || setting != null || search != null) {
+        if (until != null || by != null || setting != null || search != null || !kinds.isEmpty()) {
             note("no such change");
         } else {
             note(since == null ? "nothing has changed yet" : "no change since then");

@@ -83,6 +83,7 @@ class ProxmoxDayTest {
                 Files.readString(day.resolve("history.txt")),
                 rows.stream()
                         .map(row -> row.replaceFirst("^[a-z]{8} \\| [0-9: -]+\\| ", "") + '\n')
+                        .map(row -> row.replaceFirst("(undo of (part of )?)[a-z]{8}", "$1NAME"))
                         .collect(Collectors.joining()));
         for (ApiNode other : nodes.subList(1, nodeCount)) {
             assertEquals(rows, rows(other, first), "node" + other.id);

@@ -16,8 +16,9 @@ import org.jpmxcfs.log.model.Author;
  * @param node the name of the node that it came from, otherwise its id
  * @param by has a request only if that is a task, such as {@code qmdestroy 117}
  * @param takeover if it replaced the whole tree by that of another node or database: why
- * @param undone the name of the one change that an undo took back, if its {@link UndoRange} has the
- *     number of a particular node and the history identifies that change
+ * @param undone the one change whose edits it reverses, if the history identifies that. It is
+ *     looked for if its {@link UndoRange} has the number of a particular node, and for ordinary
+ *     edits.
  */
 public record ChangeHead(
         long number,
@@ -28,7 +29,10 @@ public record ChangeHead(
         String node,
         Author by,
         Optional<String> takeover,
-        Optional<ChangeName> undone) {
+        Optional<Undone> undone) {
+
+    /** A change that was taken back, as a whole or in part. */
+    public record Undone(ChangeName name, boolean isPartial) {}
 
     private static final AuthorText AUTHORS = new AuthorText();
 
@@ -67,8 +71,17 @@ public record ChangeHead(
 
     private String labelOf(UndoRange range) {
         return undone.filter(name -> !range.isOfSeveral() && range.numberedBy().isPresent())
-                .map(ChangeName::toString)
+                .map(change -> change.name().toString())
                 .orElseGet(range::toString);
+    }
+
+    /**
+     * As {@link #undoLabel}, for an edit that reverses a change. The History tab undoes by ordinary
+     * requests, so nothing else shows that they are undos.
+     */
+    Optional<String> reversalLabel() {
+        return undone.filter(change -> undo().isEmpty() && !isByHand())
+                .map(change -> (change.isPartial() ? "part of " : "") + change.name());
     }
 
     /**

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -35,6 +36,9 @@ public record ChangedFile(
         List<ObjectChange> objects,
         boolean hasOtherLines,
         List<SettingChange> entries) {
+
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("pve-root-ca\\.pem|nodes/[^/]+/pve(proxy)?-ssl\\.pem");
 
     /**
      * A guest at the time of a change.
@@ -89,6 +93,11 @@ public record ChangedFile(
         return guest.isPresent() && GuestPath.parse(path()) != null;
     }
 
+    /** Whether it is the certificate of a node, or that of the cluster's authority. */
+    public boolean isCertificate() {
+        return CERTIFICATE.matcher(path()).matches();
+    }
+
     /** Its last path. */
     public String path() {
         return pathAfter.or(() -> pathBefore).orElseThrow();
@@ -123,6 +132,20 @@ public record ChangedFile(
                 shown,
                 hasOtherLines,
                 entries);
+    }
+
+    /** This file with other entries. */
+    public ChangedFile withEntries(List<SettingChange> some) {
+        return new ChangedFile(
+                pathBefore,
+                pathAfter,
+                indexBefore,
+                indexAfter,
+                isDirectory,
+                guest,
+                objects,
+                hasOtherLines,
+                some);
     }
 
     /** This file with only some objects, and nothing else; empty if there are none. */

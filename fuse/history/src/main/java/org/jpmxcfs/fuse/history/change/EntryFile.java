@@ -1,6 +1,12 @@
 package org.jpmxcfs.fuse.history.change;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -11,20 +17,26 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.corosync.conf.CorosyncException;
 
 /**
- * A file without objects that has an entry for each user, token or node. The history keeps the
+ * A file without objects that has an entry for each user, token, key or node. The history keeps the
  * names of the entries that changed, and never their values.
  */
 public enum EntryFile {
     PASSWORDS(SecretFile.PASSWORDS.path(), ObjectKind.USER),
     TOKENS(SecretFile.TOKENS.path(), ObjectKind.TOKEN),
+    SECOND_FACTORS(SecretFile.SECOND_FACTORS.path(), ObjectKind.USER),
+    NOTIFICATION_TARGETS(SecretFile.NOTIFICATION_TARGETS.path(), ObjectKind.NOTIFICATION),
+    SSH_KEYS("priv/authorized_keys", ObjectKind.FILE),
     MEMBERS(CorosyncConf.PATH, ObjectKind.NODE);
 
     private static final Pattern PASSWORD = Pattern.compile("(?m)^([^\\s:#]+):([^\\s:]+):");
     private static final Pattern TOKEN = Pattern.compile("(?m)^([^\\s#]+@\\S+!\\S+) (\\S+)$");
+
+    private static final JsonMapper JSON = new JsonMapper();
 
     private final String path;
     private final ObjectKind kind;
@@ -46,6 +58,10 @@ public enum EntryFile {
         return switch (this) {
             case PASSWORDS -> Optional.of(lines(PASSWORD, content));
             case TOKENS -> Optional.of(lines(TOKEN, content));
+            case SECOND_FACTORS -> secondFactors(content);
+            case NOTIFICATION_TARGETS ->
+                    SecretFile.NOTIFICATION_TARGETS.entries(Optional.of(content));
+            case SSH_KEYS -> Optional.of(digestsOfLines(content));
             case MEMBERS -> members(content);
         };
     }
@@ -56,6 +72,40 @@ public enum EntryFile {
                 .results()
                 .forEach(line -> entries.put(line.group(1), line.group(2)));
         return entries;
+    }
+
+    /** Named {@code USER ID}. Each login may advance a counter, which is no change. */
+    private static Optional<Map<String, String>> secondFactors(byte[] content) {
+        Map<String, String> factors = new LinkedHashMap<>();
+        try {
+            for (Map.Entry<String, JsonNode> user :
+                    JSON.readTree(content).path("users").properties()) {
+                List<JsonNode> own = new ArrayList<>(user.getValue().findParents("id"));
+                user.getValue().optional("recovery").filter(JsonNode::isObject).ifPresent(own::add);
+                for (JsonNode factor : own) {
+                    factors.put(
+                            user.getKey() + " " + factor.path("id").asText("recovery"),
+                            factor.path("created") + " " + factor.path("enable").asBoolean(true));
+                }
+            }
+            return Optional.of(factors);
+        } catch (IOException olderFormat) {
+            return Optional.empty();
+        }
+    }
+
+    private static Map<String, String> digestsOfLines(byte[] content) {
+        Map<String, String> digests = new LinkedHashMap<>();
+        Names.ofBytes(content)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .forEach(
+                        line ->
+                                digests.put(
+                                        HexFormat.of().formatHex(Sha256.of(Names.toBytes(line))),
+                                        ""));
+        return digests;
     }
 
     private static Optional<Map<String, String>> members(byte[] content) {
@@ -70,13 +120,22 @@ public enum EntryFile {
 
     /** The object that an entry is about. Only the realm {@code pve} has its passwords here. */
     public ObjectKey keyOf(String entry) {
-        return new ObjectKey(kind, this == PASSWORDS ? entry + "@pve" : entry);
+        return new ObjectKey(
+                kind,
+                switch (this) {
+                    case PASSWORDS -> entry + "@pve";
+                    case SECOND_FACTORS -> entry.split(" ", 2)[0];
+                    case SSH_KEYS -> path;
+                    case TOKENS, NOTIFICATION_TARGETS, MEMBERS -> entry;
+                });
     }
 
     Event eventOf(Effect effect) {
         return switch (this) {
             case PASSWORDS -> new Event.PasswordChanged(effect);
-            case TOKENS -> new Event.SecretChanged(effect);
+            case TOKENS, NOTIFICATION_TARGETS -> new Event.SecretChanged(FileEvents.SECRET, effect);
+            case SECOND_FACTORS -> new Event.SecretChanged("second factor", effect);
+            case SSH_KEYS -> new Event.SecretChanged("SSH key", effect);
             case MEMBERS ->
                     effect == Effect.REMOVED ? new Event.NodeLeft() : new Event.NodeJoined();
         };

@@ -358,7 +358,7 @@ public sealed interface Event {
 
     // --- secrets and the cluster -----------------------------------------------------------------
 
-    /** A user's password was set, changed or removed. */
+    /** The password of a user, storage or realm was set, changed or removed. */
     record PasswordChanged(Effect effect) implements Event {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -366,8 +366,8 @@ public sealed interface Event {
         }
     }
 
-    /** The secret of a token, storage, realm or metric server was set, changed or removed. */
-    record SecretChanged(Effect effect) implements Event {
+    /** A secret or a means of login, such as a {@code second factor}, came, changed or went. */
+    record SecretChanged(String noun, Effect effect) implements Event {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.secretChanged(this);

@@ -318,7 +318,10 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
 
     @Override
     public Phrase secretChanged(Event.SecretChanged event) {
-        return Phrase.of("secret " + verb(event.effect()));
+        boolean isOneOfMany = !event.noun().equals(FileEvents.SECRET);
+        String verb =
+                isOneOfMany && event.effect() == Effect.ADDED ? "added" : verb(event.effect());
+        return Phrase.of(event.noun() + " " + verb);
     }
 
     @Override
@@ -344,7 +347,10 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
                     case REMOVED -> "deleted";
                     case CHANGED -> "changed";
                 };
-        return Phrase.of(verb + (object.file().isDirectory() ? " (directory)" : ""));
+        if (object.file().isDirectory()) {
+            return Phrase.of(verb + " (directory)");
+        }
+        return Phrase.of(object.file().isCertificate() ? "certificate " + verb : verb);
     }
 
     @Override

@@ -13,6 +13,8 @@ import org.jpmxcfs.materializer.history.BackgroundPaths;
 
 /** Recognises the events of files in which no object changed. */
 final class FileEvents {
+    static final String SECRET = "secret";
+
     private static final String SDN_RUNNING = "sdn/.running-config";
     private static final String CA_SERIAL = "priv/pve-root-ca.srl";
 
@@ -36,7 +38,7 @@ final class FileEvents {
 
     List<ChangedObject> objectsOf(ChangedFile file) {
         Event plain = eventOf(file);
-        if (!file.isDirectory() && plain instanceof Event.FileChanged) {
+        if (!file.isDirectory() && plain instanceof Event.FileChanged && !isGenerated(file)) {
             List<ChangedObject> named = namedBy(file);
             if (!named.isEmpty()) {
                 return named;
@@ -61,7 +63,7 @@ final class FileEvents {
                             form.get().eventOf(effect)));
         }
         SecretOwners.ofFile(file.path())
-                .map(owner -> object(owner, file, new Event.SecretChanged(file.effect())))
+                .map(owner -> object(owner, file, eventOf(owner, file)))
                 .ifPresent(objects::add);
         if (file.path().equals(SDN_RUNNING)
                 && file.effect() != Effect.REMOVED
@@ -70,6 +72,16 @@ final class FileEvents {
             objects.add(object(keyOf(file), file, new Event.SdnApplied()));
         }
         return objects;
+    }
+
+    private static Event eventOf(ObjectKey owner, ChangedFile secret) {
+        return secret.path().endsWith(".pw")
+                ? new Event.PasswordChanged(secret.effect())
+                : new Event.SecretChanged(SECRET, secret.effect());
+    }
+
+    private static boolean isGenerated(ChangedFile file) {
+        return file.effect() == Effect.ADDED && BackgroundPaths.isGenerated(file.path());
     }
 
     static Effect effect(boolean existed, boolean exists) {
@@ -87,7 +99,7 @@ final class FileEvents {
     private boolean isRoutine(ChangedFile file) {
         return (file.isDirectory() && file.paths().size() == 1)
                 || file.path().equals(CA_SERIAL)
-                || (file.effect() == Effect.ADDED && BackgroundPaths.isGenerated(file.path()))
+                || isGenerated(file)
                 || (file.isBlank() && (hasObjects || !change.head().isByHand()))
                 || isBackup(file);
     }

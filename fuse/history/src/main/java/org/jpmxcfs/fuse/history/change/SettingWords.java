@@ -30,6 +30,9 @@ public final class SettingWords {
         if (kind == ObjectKind.PERMISSION) {
             return role(setting);
         }
+        if (kind == ObjectKind.USER && name.equals("keys")) {
+            return "two-factor login " + verb;
+        }
         if (before.equals(after)
                 || before.equals(SecretSettings.MASK)
                 || after.equals(SecretSettings.MASK)
@@ -81,12 +84,17 @@ public final class SettingWords {
             }
             return removed.get(0).equals("|" + added.get(0))
                     ? one + " enabled: " + shortened(added.get(0))
-                    : one + " " + shortened(removed.get(0)) + " -> " + shortened(added.get(0));
+                    : one + " " + line(kind, removed.get(0)) + " -> " + line(kind, added.get(0));
         }
         List<String> words = new ArrayList<>();
-        added.forEach(line -> words.add(one + " added: " + shortened(line)));
-        removed.forEach(line -> words.add(one + " removed: " + shortened(line)));
+        added.forEach(line -> words.add(one + " added: " + line(kind, line)));
+        removed.forEach(line -> words.add(one + " removed: " + line(kind, line)));
         return words.isEmpty() ? name + " reordered" : some(words, ", ");
+    }
+
+    private static String line(ObjectKind kind, String line) {
+        boolean isDisabled = kind.isFirewall() && line.startsWith("|");
+        return isDisabled ? "(disabled) " + shortened(line.substring(1)) : shortened(line);
     }
 
     /** Of values such as {@code virtio=MAC,bridge=vmbr0}, only the options that differ. */

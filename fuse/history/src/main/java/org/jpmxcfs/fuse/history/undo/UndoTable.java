@@ -237,7 +237,10 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
 
     @Override
     public Verdict secretChanged(Event.SecretChanged event) {
-        return event.effect() == Effect.ADDED ? Verdict.REVERSED : returningSecret("secret");
+        if (isState) {
+            return state();
+        }
+        return event.effect() == Effect.ADDED ? Verdict.REVERSED : returningSecret(event.noun());
     }
 
     @Override

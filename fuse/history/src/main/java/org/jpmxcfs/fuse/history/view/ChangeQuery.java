@@ -2,25 +2,45 @@ package org.jpmxcfs.fuse.history.view;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * Selects changes of the view. Each is narrowed to the files and settings that were asked for.
  *
  * @param filter by time, author and path
  * @param setting the name of a setting, in which {@code *} stands for anything
- * @param search a text in a value that came or went, in upper or lower case
+ * @param search a text, in upper or lower case, in a value that came or went, or in the name of an
+ *     object or role; or the name of a change
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks
+ * @param kinds of objects; empty for all. If they include permissions, a guest also has those that
+ *     were granted on it.
  */
 public record ChangeQuery(
         Subject subject,
         ChangeFilter filter,
         Optional<String> setting,
         Optional<String> search,
-        boolean withQuiet) {
+        boolean withQuiet,
+        Set<ObjectKind> kinds) {
+
+    /** A query for objects of all kinds. */
+    public ChangeQuery(
+            Subject subject,
+            ChangeFilter filter,
+            Optional<String> setting,
+            Optional<String> search,
+            boolean withQuiet) {
+        this(subject, filter, setting, search, withQuiet, Set.of());
+    }
+
+    public ChangeQuery ofKinds(Set<ObjectKind> only) {
+        return new ChangeQuery(subject, filter, setting, search, withQuiet, only);
+    }
 
     public static ChangeQuery of(Subject subject, ChangeFilter filter) {
         return new ChangeQuery(subject, filter, Optional.empty(), Optional.empty(), false);
@@ -38,6 +58,7 @@ public record ChangeQuery(
     /** Whether the view has all that is asked for; otherwise a {@link CompleteListing} has. */
     public boolean isAnsweredByView() {
         return isBySetting()
+                || !kinds.isEmpty()
                 || subject instanceof Subject.OfGuest
                 || (!withQuiet && ChangeFilter.isInView(subject.path()));
     }

@@ -38,20 +38,50 @@ final class ChangeReader {
      */
     private static final String UNDONE_NAME =
             """
-            CASE WHEN c.task GLOB 'undo *@*' THEN (
-                SELECT iif(count(*) = 1, min(name), NULL) FROM steps WHERE entry IN (
-                    SELECT earlier.change FROM edits own CROSS JOIN edits earlier
-                    WHERE own.change = c.id AND earlier.change < c.id
+            SELECT iif(count(*) = 1, min(name), NULL) FROM steps WHERE entry IN (
+                SELECT earlier.change FROM edits own CROSS JOIN edits earlier
+                WHERE own.change = c.id AND earlier.change < c.id
                     AND earlier.key = own.key AND earlier.object = own.object
                     AND earlier.old = own.new AND earlier.new = own.old
-                    GROUP BY earlier.change
-                    HAVING count(*) = (SELECT count(*) FROM edits WHERE change = c.id))) END""";
+                GROUP BY earlier.change
+                HAVING count(*) = (SELECT count(*) FROM edits WHERE change = c.id))""";
+
+    /**
+     * The name of the change that an ordinary edit exactly reverses, and whether only in part; or
+     * NULL. It is among the last eight of one setting. Equal values are secrets, which tell
+     * nothing, and an object that came or went has no parts. A rule of a firewall comes back by
+     * several requests within seconds, of which this finds the last.
+     */
+    private static final String REVERSED_NAME =
+            """
+            SELECT s.name || iif((SELECT count(*) FROM edits WHERE change = s.entry)
+                > (SELECT count(*) FROM edits WHERE change = c.id), ' part', '')
+            FROM (SELECT * FROM edits WHERE change = c.id LIMIT 1) first CROSS JOIN steps s
+            WHERE s.entry IN (
+                SELECT change FROM edits WHERE key = first.key AND object = first.object
+                    AND change < c.id ORDER BY change DESC LIMIT 8)
+            AND NOT EXISTS (
+                SELECT 1 FROM edits own LEFT JOIN edits e
+                    ON e.change = s.entry AND e.object = own.object AND e.key = own.key
+                WHERE own.change = c.id
+                    AND (e.old IS NOT own.new OR own.old = own.new OR e.new != own.old AND NOT EXISTS (
+                        SELECT 1 FROM keys k CROSS JOIN edits x CROSS JOIN change_log l ON l.id = x.change
+                        WHERE k.id = e.key AND k.name = 'rules' AND x.key = e.key AND x.object = e.object
+                            AND x.change > e.change AND x.change < c.id AND x.old = e.new
+                            AND l.time_millis > c.time_millis - 10000)))
+            AND NOT EXISTS (
+                SELECT 1 FROM edits e CROSS JOIN keys k ON k.id = e.key
+                WHERE e.change = s.entry AND k.name = '' AND e.object = first.object AND NOT EXISTS (
+                    SELECT 1 FROM edits WHERE change = c.id AND object = e.object AND key = e.key))
+            ORDER BY s.entry DESC LIMIT 1""";
 
     static final String HEAD_COLUMNS =
             """
             c.number, c.id, c.time_millis, c.origin, n.name, a.uid, a.login_uid, c.pid, a.program,
-            a.api_user, c.task, c.takeover, (SELECT name FROM steps WHERE entry = c.id), %s"""
-                    .formatted(UNDONE_NAME);
+            a.api_user, c.task, c.takeover, (SELECT name FROM steps WHERE entry = c.id),
+            CASE WHEN c.task GLOB 'undo *@*' THEN (%s)
+                WHEN c.takeover IS NULL AND (c.task = '' OR c.task GLOB 'qmconfig *') THEN (%s) END"""
+                    .formatted(UNDONE_NAME, REVERSED_NAME);
 
     static final int HEAD_COLUMN_COUNT = 14;
 
@@ -151,7 +181,12 @@ final class ChangeReader {
                         row.text(10),
                         row.text(11)),
                 Optional.ofNullable(row.text(12)),
-                Optional.ofNullable(row.text(14)).map(Long::valueOf).map(ChangeName::new));
+                Optional.ofNullable(row.text(14)).map(ChangeReader::undone));
+    }
+
+    private static ChangeHead.Undone undone(String column) {
+        String[] words = column.split(" ", -1);
+        return new ChangeHead.Undone(new ChangeName(Long.parseLong(words[0])), words.length > 1);
     }
 
     Optional<ChangeHead> head(long id) throws IOException {

@@ -20,9 +20,14 @@ import org.jpmxcfs.fuse.history.change.Belongings;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.EntryFile;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -37,6 +42,12 @@ final class ChangeSearch {
 
     /** Names that one file is followed through. */
     private static final int NAMES_MAX = 256;
+
+    /** Selects the changes of the objects for which a condition follows. */
+    private static final String OF_OBJECTS =
+            """
+            SELECT s.change FROM objects o CROSS JOIN facts f ON f.object = o.id
+            CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE\s""";
 
     /** A file had a path during the changes with ids from one to another. */
     private record Period(String path, long first, long last) {}
@@ -144,7 +155,22 @@ final class ChangeSearch {
 
     private void selectSubject() throws IOException {
         if (query.subject() instanceof Subject.OfGuest of) {
-            whereIdIn("SELECT change FROM files WHERE guest = ? AND guest != 0", of.guest().life());
+            GuestLife guest = of.guest();
+            String own = "SELECT change FROM files WHERE guest = ? AND guest != 0";
+            if (query.kinds().contains(ObjectKind.PERMISSION)) {
+                whereIdIn(
+                        own
+                                + " UNION "
+                                + OF_OBJECTS
+                                + "o.name > ? AND o.name < ? AND s.entry BETWEEN ? AND ?",
+                        guest.life(),
+                        "/vms/" + guest.path().id() + " ",
+                        "/vms/" + guest.path().id() + "!",
+                        guest.firstIndex(),
+                        guest.endIndex().orElse(OPEN));
+            } else {
+                whereIdIn(own, guest.life());
+            }
             return;
         }
         String path = query.subject().path();
@@ -229,19 +255,32 @@ final class ChangeSearch {
             return; // the few changes of the subject are narrowed faster
         }
         if (query.search().isPresent()) {
-            selectEdits(
-                    """
-                    SELECT s.change FROM texts t CROSS JOIN facts f ON f.value = t.id
-                    CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE coalesce(t.text LIKE ?, 1)""",
-                    "SELECT 1 FROM edits e CROSS JOIN texts t ON t.id IN (e.old, e.new) WHERE e.change = c.id AND coalesce(t.text LIKE ?, 1)",
-                    searchPattern());
+            selectSearched();
         }
         if (query.setting().isPresent() && !isByIds) {
-            String keys = "(SELECT id FROM keys WHERE name LIKE ? OR name = 'lxc.*')";
-            selectEdits(
-                    "SELECT change FROM edits WHERE key IN " + keys,
-                    "SELECT 1 FROM edits e WHERE e.change = c.id AND +e.key IN " + keys,
-                    query.setting().get().replace('*', '%'));
+            selectEdits(query.setting().get().replace('*', '%'));
+        }
+    }
+
+    /** With many matches each change is narrowed in its turn, which soon finds a page of them. */
+    private void selectSearched() throws IOException {
+        List<Long> ids =
+                database.list(
+                        """
+                        SELECT s.change FROM texts t CROSS JOIN facts f ON f.value = t.id
+                        CROSS JOIN steps s ON s.entry IN (f.since, f.until) WHERE coalesce(t.text LIKE ?1, 1)
+                        UNION ALL %s o.kind || ' ' || o.name LIKE ?1
+                        UNION ALL SELECT change FROM edits WHERE key IN (SELECT id FROM keys WHERE name LIKE ?1)
+                        UNION ALL SELECT change FROM files WHERE path IN (
+                            SELECT id FROM paths WHERE path GLOB 'priv/*' OR 'file ' || path LIKE ?1)
+                        UNION ALL SELECT change FROM steps WHERE name = ?2 LIMIT ?3"""
+                                .formatted(OF_OBJECTS),
+                        row -> row.number(1),
+                        searchPattern(),
+                        query.search().flatMap(ChangeName::parse).map(ChangeName::code).orElse(-1L),
+                        IDS_MAX);
+        if (ids.size() < IDS_MAX) {
+            whereIdIn("SELECT value FROM json_each(?)", ids.toString());
         }
     }
 
@@ -254,14 +293,21 @@ final class ChangeSearch {
      * Selects changes by their ids if they are few. Otherwise each change is tested in its turn,
      * which soon finds a page of them.
      */
-    private void selectEdits(String selectIds, String testChange, String pattern)
-            throws IOException {
+    private void selectEdits(String pattern) throws IOException {
+        String keys = "(SELECT id FROM keys WHERE name LIKE ? OR name = 'lxc.*')";
         List<Long> ids =
-                database.list(selectIds + " LIMIT " + IDS_MAX, row -> row.number(1), pattern);
+                database.list(
+                        "SELECT change FROM edits WHERE key IN " + keys + " LIMIT " + IDS_MAX,
+                        row -> row.number(1),
+                        pattern);
         if (ids.size() < IDS_MAX) {
             whereIdIn("SELECT value FROM json_each(?)", ids.toString());
         } else {
-            where("EXISTS (" + testChange + ")", pattern);
+            where(
+                    "EXISTS (SELECT 1 FROM edits e WHERE e.change = c.id AND +e.key IN "
+                            + keys
+                            + ")",
+                    pattern);
         }
     }
 
@@ -324,6 +370,7 @@ final class ChangeSearch {
             return query.withQuiet()
                     && change.head().takeover().isPresent()
                     && !query.isBySetting()
+                    && query.kinds().isEmpty()
                     && query.subject().equals(Subject.OfPath.EVERYTHING);
         }
         return query.withQuiet() || query.isBySetting() || !query.words(change).isEmpty();
@@ -333,7 +380,7 @@ final class ChangeSearch {
     private boolean mayBeWanted(ChangedFile file) throws IOException {
         GuestPath guest = GuestPath.parse(file.path());
         if (guest != null
-                && query.search().isPresent()
+                && query.search().filter(text -> ChangeName.parse(text).isEmpty()).isPresent()
                 && !searchedObjects().contains(Long.toString(guest.id()))) {
             return false;
         }
@@ -352,7 +399,8 @@ final class ChangeSearch {
                     database.list(
                             """
                             SELECT DISTINCT o.name FROM texts t CROSS JOIN facts f ON f.value = t.id
-                            CROSS JOIN objects o ON o.id = f.object WHERE coalesce(t.text LIKE ?, 1)""",
+                            CROSS JOIN objects o ON o.id = f.object WHERE coalesce(t.text LIKE ?1, 1)
+                            UNION SELECT name FROM objects WHERE kind || ' ' || name LIKE ?1""",
                             row -> row.text(1),
                             searchPattern());
             searchedObjects = Optional.of(Set.copyOf(names));
@@ -369,7 +417,10 @@ final class ChangeSearch {
                 file.paths().stream().anyMatch(query.filter().path())
                         ? ofSubject(head, file)
                         : Optional.empty();
-        return query.isBySetting() ? part.flatMap(this::ofSettings) : part;
+        if (!query.kinds().isEmpty()) {
+            part = part.flatMap(it -> ofKinds(head, it));
+        }
+        return query.isBySetting() ? part.flatMap(it -> ofSettings(head, it)) : part;
     }
 
     private Optional<ChangedFile> ofSubject(ChangeHead head, ChangedFile file) {
@@ -395,28 +446,80 @@ final class ChangeSearch {
         return Optional.empty();
     }
 
-    private Optional<ChangedFile> ofSettings(ChangedFile file) {
+    private Optional<ChangedFile> ofKinds(ChangeHead head, ChangedFile file) {
+        Predicate<ObjectKey> isWanted = key -> query.kinds().contains(key.kind());
+        List<ObjectChange> objects =
+                file.objects().stream().filter(it -> isWanted.test(it.key())).toList();
+        if (file.objects().isEmpty()) {
+            return standingFor(head, file, isWanted);
+        }
+        return objects.size() == file.objects().size() ? Optional.of(file) : file.withOnly(objects);
+    }
+
+    /** The part of a file without objects that stands for wanted ones, as a password for a user. */
+    private static Optional<ChangedFile> standingFor(
+            ChangeHead head, ChangedFile file, Predicate<ObjectKey> isWanted) {
+        ChangedFile part =
+                file.withEntries(
+                        file.entries().stream()
+                                .filter(
+                                        it ->
+                                                isWanted.test(
+                                                        EntryFile.at(file.path())
+                                                                .orElseThrow()
+                                                                .keyOf(it.name())))
+                                .toList());
+        boolean isKept =
+                file.entries().isEmpty()
+                        ? new Change(head, List.of(file))
+                                .objects().stream().anyMatch(it -> isWanted.test(it.key()))
+                        : !part.entries().isEmpty();
+        return isKept ? Optional.of(part) : Optional.empty();
+    }
+
+    private Optional<ChangedFile> ofSettings(ChangeHead head, ChangedFile file) {
+        Predicate<ObjectKey> isNamed =
+                key ->
+                        query.search().equals(Optional.of(head.label()))
+                                || isSearched(key.withSection("").toString());
+        if (file.objects().isEmpty() && setting.isEmpty() && !file.isDirectory()) {
+            return standingFor(head, file, isNamed);
+        }
         List<ObjectChange> objects = new ArrayList<>();
         for (ObjectChange object : file.objects()) {
+            boolean isWhole = query.search().isEmpty() || isNamed.test(object.key());
             List<SettingChange> settings =
-                    object.settings().stream().filter(this::matches).toList();
+                    object.settings().stream()
+                            .filter(
+                                    it ->
+                                            setting.isEmpty()
+                                                    || it.names()
+                                                            .anyMatch(
+                                                                    setting.get()
+                                                                            .asMatchPredicate()))
+                            .filter(it -> isWhole || isSearched(object.key().kind(), it))
+                            .toList();
             // A snapshot repeats all settings of its guest, and changes none.
             boolean isCopy = object.key().isSnapshot() && query.search().isEmpty();
-            if (!settings.isEmpty() && !isCopy) {
+            if ((!settings.isEmpty() || (isWhole && setting.isEmpty())) && !isCopy) {
                 objects.add(new ObjectChange(object.key(), object.effect(), settings));
             }
         }
         return file.withOnly(objects);
     }
 
-    private boolean matches(SettingChange change) {
-        Optional<String> text = query.search().map(search -> search.toLowerCase(Locale.ROOT));
-        return setting.map(name -> change.names().anyMatch(name.asMatchPredicate())).orElse(true)
-                && (text.isEmpty()
-                        || Stream.concat(change.added().stream(), change.removed().stream())
-                                .anyMatch(
-                                        item ->
-                                                item.toLowerCase(Locale.ROOT)
-                                                        .contains(text.get())));
+    private boolean isSearched(ObjectKind kind, SettingChange change) {
+        return (kind == ObjectKind.PERMISSION && isSearched(change.name()))
+                || Stream.concat(change.added().stream(), change.removed().stream())
+                        .anyMatch(this::isSearched);
+    }
+
+    private boolean isSearched(String text) {
+        return query.search()
+                .filter(
+                        part ->
+                                text.toLowerCase(Locale.ROOT)
+                                        .contains(part.toLowerCase(Locale.ROOT)))
+                .isPresent();
     }
 }

@@ -76,7 +76,7 @@ final class ViewSchema {
             CREATE TABLE edits (
                 change INTEGER, object INTEGER, key INTEGER, old INTEGER, new INTEGER,
                 old_set_by INTEGER, PRIMARY KEY (change, object, key)) WITHOUT ROWID;
-            CREATE INDEX edits_by_key ON edits (key);
+            CREATE INDEX edits_by_key ON edits (key, object);
 
             -- The code has failed on a file. Its objects are stale until its next step.
             CREATE TABLE defects (

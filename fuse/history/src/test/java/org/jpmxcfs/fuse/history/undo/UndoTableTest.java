@@ -75,7 +75,7 @@ class UndoTableTest {
                     new Event.DiskDestroyed(DISK),
                     new Event.DiskRemoved(DISK),
                     new Event.PasswordChanged(Effect.CHANGED),
-                    new Event.SecretChanged(Effect.REMOVED),
+                    new Event.SecretChanged("secret", Effect.REMOVED),
                     new Event.SdnApplied(),
                     new Event.NodeJoined(),
                     new Event.NodeLeft(),

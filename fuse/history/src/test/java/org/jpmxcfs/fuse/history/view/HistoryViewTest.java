@@ -29,6 +29,7 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -566,6 +567,41 @@ class HistoryViewTest {
         assertEquals(
                 both,
                 told(new ChangeQuery(all, sinceStart(), none(), Optional.of("vmbr7"), false)));
+    }
+
+    @Test
+    void shouldFindObjectsByTheirNamesRolesAndKinds() throws IOException {
+        String users = "user:carol@pve:1:0::::::\n";
+        story.later(VIM).save("user.cfg", users);
+        start = story.lastIndex();
+        story.later(VIM)
+                .save("user.cfg", users + "group:staff:::\nacl:1:/vms/103:carol@pve:PVEAuditor:\n");
+        story.later(VIM).save("priv/shadow.cfg", "carol:a:\ndave:b:\n");
+        story.later(VIM).save("priv/storage/vault.pw", "a\n");
+        String grant = "vim | permission /vms/103 carol@pve: PVEAuditor granted\n";
+        String password = "vim | user carol@pve: password set\n";
+
+        assertEquals(grant + password, told(searching("CAROL")));
+        assertEquals(grant, told(searching("auditor")));
+        assertEquals("vim | group staff: created\n", told(searching("staff")));
+        assertEquals("vim | storage vault: password set\n", told(searching("storage vault")));
+        assertEquals(password, told(searching("carol").ofKinds(Set.of(ObjectKind.USER))));
+        try (HistoryView view = story.view()) {
+            String name = view.change(story.lastIndex()).orElseThrow().head().label();
+            Subject guest = new Subject.OfGuest(view.guests().withId(103).get(0));
+
+            assertEquals("vim | storage vault: password set\n", told(searching(name)));
+            assertEquals(
+                    grant,
+                    told(
+                            ChangeQuery.of(guest, sinceStart())
+                                    .ofKinds(Set.of(ObjectKind.PERMISSION))));
+        }
+    }
+
+    private ChangeQuery searching(String text) {
+        return new ChangeQuery(
+                Subject.OfPath.EVERYTHING, sinceStart(), none(), Optional.of(text), false);
     }
 
     @Test

@@ -479,19 +479,19 @@ final class SettingTable {
             verify                      boolean          tab
 
             [notification]
-            author                      text             shell
+            author                      text             tab
             body                        text             secret
             disable                     boolean          all
-            expression                  text             shell   -> node in expression else remove-section
-            from-address                text             shell
+            expression                  text             tab     -> node in expression else remove-section
+            from-address                text             tab
             header                      lines            shell   mask=header
-            invert-match                boolean          shell
-            mailto                      line-set         shell
-            mailto-user                 line-set         shell   -> user
-            match-calendar              lines            shell
-            match-field                 lines            shell   -> node in match-field else remove-section
-            match-severity              lines            shell
-            method                      text             shell
+            invert-match                boolean          tab
+            mailto                      line-set         tab
+            mailto-user                 line-set         tab     -> user
+            match-calendar              lines            tab
+            match-field                 lines            tab     -> node in match-field else remove-section
+            match-severity              lines            tab
+            method                      text             tab
             mode                        text             all
             password                    text             secret
             port                        text             all
@@ -499,32 +499,32 @@ final class SettingTable {
             server                      text             all
             target                      line-set         all
             token                       text             secret
-            url                         text             shell   mask=url-path
-            username                    text             shell
+            url                         text             tab     mask=url-path
+            username                    text             tab
 
             [metric-server]
-            api-path-prefix             text             shell
-            bucket                      text             shell
+            api-path-prefix             text             tab
+            bucket                      text             tab
             disable                     boolean          all
-            influxdbproto               text             shell
-            max-body-size               text             shell
+            influxdbproto               text             tab
+            max-body-size               text             tab
             mtu                         text             all
-            organization                text             shell
-            otel-compression            text             shell
+            organization                text             tab
+            otel-compression            text             tab
             otel-headers                text             secret
-            otel-max-body-size          text             shell
-            otel-path                   text             shell
-            otel-protocol               text             shell
-            otel-resource-attributes    text             shell
-            otel-timeout                text             shell
-            otel-verify-ssl             boolean          shell
+            otel-max-body-size          text             tab
+            otel-path                   text             tab
+            otel-protocol               text             tab
+            otel-resource-attributes    text             tab
+            otel-timeout                text             tab
+            otel-verify-ssl             boolean          tab
             path                        text             all
             port                        text             all
-            proto                       text             shell
+            proto                       text             tab
             server                      text             all
-            timeout                     text             shell
+            timeout                     text             tab
             token                       text             secret
-            verify-certificate          boolean          shell
+            verify-certificate          boolean          tab
 
             [cpu-model]
             flags                       text             tab
@@ -536,12 +536,12 @@ final class SettingTable {
             reported-model              text             tab
 
             [pci-mapping]
-            live-migration-capable      boolean          shell
-            mdev                        boolean          shell
+            live-migration-capable      boolean          tab
+            mdev                        boolean          tab
 
             [pci-mapping usb-mapping dir-mapping]
-            description                 text             shell
-            map                         lines            shell   -> node in option:node else remove-section
+            description                 text             tab
+            map                         lines            tab     -> node in option:node else remove-section
             """;
 
     /** The options inside values that are booleans, in whichever setting. */

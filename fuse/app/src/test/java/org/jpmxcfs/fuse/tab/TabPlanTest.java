@@ -1,0 +1,176 @@
+package org.jpmxcfs.fuse.tab;
+
+import static org.jpmxcfs.fuse.tab.TabStory.WEB;
+import static org.jpmxcfs.fuse.tab.TabStory.user;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests.Call;
+import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.log.util.RefusedException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TabPlanTest {
+    private static final String AUDIT =
+            "Sys.Audit,Pool.Audit,Datastore.Audit,SDN.Audit,Mapping.Audit";
+    private static final TabUser AUDITOR =
+            user("a@pve", "/=Sys.Audit /*=" + AUDIT + " /vms/0=VM.Audit /vms/100=VM.Audit");
+    private static final TabUser OWNER = user("carol@pve", "/*= /vms/100=VM.Audit");
+    private static final String BOB = "user:bob@pve:1:0::::::\n";
+    private static final String FIREWALL = "firewall/100.fw";
+
+    private TabStory history;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        history = TabStory.in(directory);
+        history.save("a@pve", WEB, "name: web\n");
+        history.save("a@pve", "firewall/cluster.fw", "[group web]\n");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        history.close();
+    }
+
+    /** Proxmox VE 9.2 has accepted each of these forms of request. A tilde is a line feed. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    user.cfg; acl:0:/:bob@pve:NoAccess:; acl:1:/:bob@pve:PVEAdmin:; \
+                        set /access/acl path=/ propagate=0 roles=NoAccess users=bob@pve, set /access/acl delete=1 path=/ roles=PVEAdmin users=bob@pve
+                    user.cfg; pool:p::100::~acl:1:/pool/p:bob@pve:PVEAdmin:; ''; \
+                        create /pools poolid=p, set /pools poolid=p vms=100, set /access/acl path=/pool/p propagate=1 roles=PVEAdmin users=bob@pve
+                    user.cfg; pool:p::100::~pool:q::::; pool:p::::~pool:q::100::; \
+                        set /pools delete=1 poolid=q vms=100, set /pools poolid=p vms=100
+                    user.cfg; ''; pool:p::::; delete /pools poolid=p
+                    user.cfg; acl:1:/pool/p:bob@pve:PVEAdmin:; pool:p::::~acl:1:/pool/p:bob@pve:PVEAdmin:; ''
+                    user.cfg; group:g:bob@pve::~group:h:bob@pve::; group:g:bob@pve::; \
+                        create /access/groups groupid=h, set /access/users/bob@pve groups=g,h
+                    user.cfg; role:R:VM.Audit:; role:R:Sys.Modify,VM.Audit:; set /access/roles/R privs=VM.Audit
+                    user.cfg; token:bob@pve!t:0:1::; token:bob@pve!t:0:0:x:; set /access/users/bob@pve/token/t comment= privsep=1
+                    user.cfg; user:eve@pve:1:0::::::; ''; ''
+                    datacenter.cfg; keyboard: de; language: en; set /cluster/options delete=language keyboard=de
+                    datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; ''
+                    datacenter.cfg; new-option: SECRET; keyboard: de; ''
+                    firewall/100.fw; [RULES]~IN DROP; [RULES]~IN SSH(ACCEPT) -i net0~IN DROP; delete ./rules/0
+                    firewall/100.fw; [RULES]~IN DROP~IN SSH(ACCEPT) # a; [RULES]~IN DROP; \
+                        create ./rules action=ACCEPT comment=a enable=0 macro=SSH type=in, set ./rules/0 moveto=2, set ./rules/1 action=ACCEPT comment=a enable=1 macro=SSH type=in
+                    firewall/100.fw; [RULES]~GROUP web; [RULES]; create ./rules action=web enable=1 type=group
+                    mapping/usb.cfg; key~ map id=abcd:0001,node=node1; key~ description a~ map id=abcd:0001,node=node1; \
+                        set /cluster/mapping/usb/key delete=description map=id=abcd:0001,node=node1
+                    firewall/100.fw; [RULES]~IN DROP; [RULES]~|IN DROP -p tcp; set ./rules/0 action=DROP delete=proto enable=1 type=in
+                    firewall/100.fw; [RULES]~IN DROP~IN ACCEPT~IN REJECT; [RULES]~IN ACCEPT~IN REJECT~IN DROP; set ./rules/2 moveto=0
+                    firewall/100.fw; [RULES]~IN DROP~OUT DROP; [RULES]~IN ACCEPT~OUT ACCEPT; ''
+                    firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0~[RULES]~IN DROP; ''
+                    firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0; set ./options enable=1
+                    firewall/100.fw; [ALIASES]~a 10.0.0.1 # b; [ALIASES]; create ./aliases cidr=10.0.0.1 comment=b name=a
+                    firewall/100.fw; [IPSET lan]; [IPSET lan]~!10.0.0.0/8; delete ./ipset/lan/10.0.0.0/8
+                    priv/storage/nas.pw; ''; ''; ''
+                    """)
+    void shouldPlanRequestsOrElseTheCommand(String path, String before, String after, String sent)
+            throws IOException {
+        String head = path.equals("user.cfg") ? BOB : "";
+        history.save("a@pve", path, head + before.replace('~', '\n') + "\n");
+        long change = history.save("a@pve", path, head + after.replace('~', '\n') + "\n\n");
+        TabUser reader = user("a@pve", "/=Sys.Audit,Sys.Syslog /*=" + AUDIT + " /vms/100=VM.Audit");
+
+        TabPlan plan = history.tab().plan(reader, change);
+
+        assertEquals(sent, text(plan.steps().stream().map(TabPlan.Step::call).toList()));
+        assertTrue(plan.steps().stream().noneMatch(step -> step.back().isEmpty()));
+        assertTrue(plan.command().matches("jpmxcfs undo [a-z]{8}"), plan.command());
+        assertFalse(plan.undone() || plan.toString().contains("SECRET"), plan::toString);
+    }
+
+    @Test
+    void shouldSayForEachRequestWhichRulesItExpectsAndWhatSetsItBack() throws IOException {
+        history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n|OUT DROP\n");
+        long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
+        Map<String, String> in = Map.of("type", "in", "action", "DROP", "enable", "1");
+        Map<String, String> out = Map.of("type", "out", "action", "DROP", "enable", "0");
+
+        List<TabPlan.Step> steps = history.tab().plan(OWNER, change).steps();
+
+        assertEquals(
+                List.of(List.of(in), List.of(out, in)),
+                steps.stream().map(step -> step.call().rules()).toList());
+        assertEquals(
+                List.of("delete ./rules/0", "set ./rules/0 moveto=2"),
+                steps.stream().map(step -> text(step.back())).toList());
+        assertEquals(List.of(in, out), steps.get(1).back().get(0).rules());
+    }
+
+    @Test
+    void shouldCallAChangeUndoneWhoseFileProxmoxHasLeftEmpty() throws IOException {
+        long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
+        history.save("a@pve", FIREWALL, "");
+
+        assertTrue(history.tab().plan(OWNER, change).undone());
+    }
+
+    @Test
+    void shouldCallARemovalUndoneOnlyIfTheObjectIsBackAsItWas() throws IOException {
+        history.save("a@pve", "user.cfg", BOB + "role:R:VM.Audit:\n");
+        long change = history.save("a@pve", "user.cfg", BOB);
+        history.save("a@pve", "user.cfg", BOB + "role:R:Sys.Audit:\n");
+        String refusal = refusal(AUDITOR, change).reason();
+        history.save("a@pve", "user.cfg", BOB + "role:R:VM.Audit:\n");
+
+        assertTrue(refusal.contains("role R exists again"), refusal);
+        assertTrue(history.tab().plan(AUDITOR, change).undone());
+    }
+
+    @Test
+    void shouldPlanNothingForTheFirewallOfAnEarlierGuest() throws IOException {
+        long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
+        history.story().later(ClusterStory.VIM).delete(WEB);
+        history.save("a@pve", WEB, "name: new\n");
+
+        assertEquals("there is no change " + change, refusal(OWNER, change).reason());
+        assertTrue(refusal(AUDITOR, change).reason().contains("vm 100 is another guest now"));
+    }
+
+    @Test
+    void shouldNameNoHiddenObjectInAPlanOrARefusal() throws IOException {
+        TabUser ofPool =
+                user("c@pve", "/=Sys.Audit /*= /pool/p=Pool.Audit /access/groups/g=Sys.Audit");
+        String secret = "user:SECRET@pve:1:0::::::\n";
+        history.save("a@pve", "user.cfg", secret + "group:g:::\n");
+        long pool = history.save("a@pve", "user.cfg", secret + "group:g:::\npool:p::::\n");
+        history.save("a@pve", "jobs.cfg", "vzdump: SECRET\n\tpool p\n\tschedule daily\n");
+        long both =
+                history.save(
+                        "a@pve", "user.cfg", secret + "group:g::a:\npool:p::::\npool:SECRET::::\n");
+
+        assertTrue(refusal(AUDITOR, pool).getMessage().contains("SECRET"));
+        assertFalse(refusal(ofPool, pool).getMessage().contains("SECRET"));
+        assertEquals(2, history.tab().plan(AUDITOR, both).steps().size());
+        assertFalse(history.tab().plan(ofPool, both).toString().contains("SECRET"));
+    }
+
+    private RefusedException refusal(TabUser user, long change) {
+        return assertThrows(RefusedException.class, () -> history.tab().plan(user, change));
+    }
+
+    private static String text(List<Call> calls) {
+        return calls.stream()
+                .map(call -> String.join(" ", call.request().arguments()).replace(" --", " "))
+                .collect(Collectors.joining(", "))
+                .replace("/nodes/node1/qemu/100/firewall", ".");
+    }
+}
