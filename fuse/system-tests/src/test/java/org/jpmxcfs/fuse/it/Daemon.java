@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.Checkout;
@@ -328,6 +329,8 @@ public final class Daemon implements AutoCloseable {
                     try {
                         ControlClient.ask(mount, run);
                         return true;
+                    } catch (StartingException starting) {
+                        return false;
                     } catch (RefusedException refused) { // this test has another build id
                         return refused.reason().contains("does not run this command");
                     }
