@@ -192,12 +192,11 @@ final class ChangeGrouping {
         if (next.by().pid() == change.by.pid()) { // it may overwrite the file piece by piece
             return keptBytes == 0 && file.sizeBefore() > 0;
         }
+        // A process that has written the file before is a writer of its own, not part of a
+        // pipeline.
         OpenChange own = newestOf(new ProcessId(next.origin(), next.by().pid()));
         return keptBytes < file.sizeBefore()
-                || (file.sizeBefore() > 0
-                        && own != null
-                        && own.paths.containsKey(file.path())
-                        && pauseSeconds(own, step) <= HistoryView.PAUSE_SECONDS_MAX);
+                || (file.sizeBefore() > 0 && own != null && own.paths.containsKey(file.path()));
     }
 
     /** How much of the beginning of a file a mutation leaves as it is. */

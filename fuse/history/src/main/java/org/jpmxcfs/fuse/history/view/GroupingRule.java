@@ -91,7 +91,7 @@ enum GroupingRule {
         MOVED_AWAY,
         /** Both touch one file, and the step destroys no guest by it. */
         SAME_FILE,
-        /** The step discards what the change has written, or its process is amid another change. */
+        /** The step discards what the change has written, or its process wrote the file before. */
         NEXT_SAVE,
         /** The change has written one plain file; the step gives a file beside it a longer name. */
         BACKUP

@@ -67,7 +67,7 @@ class BusyFileTest {
     @Test
     void shouldNotGiveAnEditToTheScriptThatAppendsAfterIt() throws IOException {
         int size = append(SCRIPT, ON.length(), "10.0.0.1\n");
-        story.by(VIM).write(FILE, OFF + "10.0.0.1\n");
+        story.later(VIM).write(FILE, OFF + "10.0.0.1\n");
         append(SCRIPT, size, "10.0.0.2\n");
 
         assertEquals(3, changes().size());
