@@ -95,6 +95,7 @@ class BusyFileTest {
                     .stream()
                     .filter(change -> change.head().number() > start)
                     .map(ChangeWords::inOneLine)
+                    .map(line -> line.replaceFirst("undo of \\w+: ", ""))
                     .toList();
         }
     }
