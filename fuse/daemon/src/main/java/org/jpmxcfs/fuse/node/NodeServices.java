@@ -231,9 +231,7 @@ final class NodeServices extends NodePart {
                                 InstantSource.system(),
                                 (line, by) -> engine.outbox().offer(line, by, 0)));
         users.start();
-        processes.passWorkersTo(
-                (by, mutation, path, afterIndex) ->
-                        users.changed(by, mutation, path, afterIndex, users.mark()));
+        processes.passWorkersTo(users::changed);
         TreeOperations operations =
                 new TreeOperations(
                         storage::tree,

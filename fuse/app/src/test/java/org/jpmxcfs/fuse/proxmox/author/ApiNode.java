@@ -72,13 +72,11 @@ final class ApiNode implements AutoCloseable {
     void pass(long millis) throws IOException {
         for (long left = millis; left > 0; left -= LOOK_MILLIS) {
             nowMillis += Math.min(left, LOOK_MILLIS);
+            if (isObserver && noticeLagMillis == 0) {
+                users.caughtUp(users.mark());
+            }
             users.look();
         }
-    }
-
-    /** Lets time pass, in which no thread of the daemon runs. */
-    void stall(long millis) {
-        nowMillis += millis;
     }
 
     void log(String line) throws IOException {
@@ -100,15 +98,11 @@ final class ApiNode implements AutoCloseable {
         if (origin == id && by.isApiWorker()) {
             // A mount names a rename by its target.
             Location at = mutation instanceof Mutation.Rename rename ? rename.to() : mutation.at();
-            users.changed(
-                    by,
-                    mutation,
-                    at.path(),
-                    before,
-                    isObserver
-                            ? users.backdated(
-                                    users.markAfterwards(), (nowMillis - noticeLagMillis) / 1000)
-                            : users.mark());
+            if (isObserver) {
+                users.observed(by, mutation, at.path(), (nowMillis - noticeLagMillis) / 1000);
+            } else {
+                users.changed(by, mutation, at.path(), before);
+            }
         }
     }
 

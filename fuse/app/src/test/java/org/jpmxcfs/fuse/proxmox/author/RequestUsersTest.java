@@ -51,16 +51,30 @@ class RequestUsersTest {
         "bob . 1 ann, ann", // a request that has changed nothing
         "1 bob:401 bob:storage bob:GET ann, ann",
         "1 ann:500, ann",
-        "1 bob:failed ann, ann", // the web interface logs a refusal as 200
+        "1 ann bob:failed, ann", // the web interface logs a refusal as 200
         "bob:failed 1 ann 2 bob, ann bob",
         "1 ann:failed, ann",
+        "1 ann:failed . . . bob, API",
         "1 2 bob:failed ann, API API",
         "1 2 ann bob, API API",
         "1 1 ann bob, API API",
         "1 2 ann, API API",
         "1 bob ann, API",
         "1 bob . ann, API",
-        "bob 1 ann 2 bob, API API",
+        "bob 1 ann 2 bob, ann bob",
+        "1 bob:500 1 ann, API ann", // bob may have failed before or after a save
+        "1 ann:400 1 bob, API bob",
+        "1 . . . 1 ann, API ann",
+        "1 bob 2 2 ann cyd, API API API",
+        "1 1 ann 1 bob, API API bob", // ann's line may be late
+        "1 1 ann . 1 bob, ann ann bob",
+        "ann:gone . . . 1 . . bob:500, API",
+        "ann:gone . . . 1 . . bob, API",
+        "ann:gone . . . 1 . . . 1 bob, API API",
+        "ann:gone . . . 1, ann",
+        "1 ann:596, ann",
+        "ann:gone 1 . . . . . . . . . . . . 2 bob, ann bob",
+        "1 . 2 ann . . . . . . . . . . . 2 bob . 1 ann, API API bob ann",
         "1 2 ann bob . . . 1 ann, API API ann",
         "1 -, API",
         "1, API",
@@ -92,7 +106,7 @@ class RequestUsersTest {
         "ann access/password priv/shadow.cfg; bob access/users user.cfg, ann bob",
         "ann access/acl user.cfg; bob access/domains domains.cfg, ann bob",
         "ann cluster/mapping/pci mapping/pci.cfg; bob:failed cluster/mapping/usb, ann",
-        "ann storage priv/storage/a.pw storage.cfg; bob storage storage.cfg, ann bob",
+        "ann storage storage.cfg; bob storage priv/storage/a.pw storage.cfg, ann bob",
         "ann cluster/multipath multipath.cfg; bob cluster/multipath multipath-overrides.conf, ann bob",
         "ann:POST nodes/node1/qemu virtual-guest/used-guest-ids, ann",
         "ann:POST nodes/node1/lxc/100/clone virtual-guest/used-guest-ids, ann",
@@ -125,49 +139,55 @@ class RequestUsersTest {
         assertEquals(expected, users("--json", "--objects", "--all", "--since=" + before));
     }
 
+    /** A dot is a moment at which the observer has caught up; a number is a save that it finds. */
     @ParameterizedTest
-    @CsvSource({"10, ann bob ann", "300, API API ann"})
-    void shouldNameNoWrongUserIfAnObserverNoticesSavesAfterTheirRequests(
-            long lagMillis, String expected) throws IOException {
+    @CsvSource({
+        "ann 1 . bob 2 . ann 3, ann bob ann",
+        "ann bob 1 2 . ann 3, API API ann",
+        "1 . ann 1 1 bob, API API API",
+        "1 1 . ann . 1 . bob 1, API API bob bob" // the last save is not placed before ann's line
+    })
+    void shouldNameNoWrongUserIfAnObserverFindsSavesAfterTheirRequests(
+            String events, String expected) throws IOException {
         // given
         node.isObserver = true;
-        node.save(1, new Author(0, Author.NO_LOGIN, 9, "pvedaemon worke"), "other", "");
 
         // when
-        for (String user : List.of("ann", "bob", "ann")) {
-            node.log(line(user));
-            node.pass(lagMillis);
-            save(saveCount + 1);
-            node.pass(200);
+        for (String event : events.split(" ", -1)) {
+            if (event.equals(".")) {
+                node.pass(100);
+            } else if (Character.isDigit(event.charAt(0))) {
+                save(Integer.parseInt(event));
+            } else {
+                node.log(line(event));
+            }
         }
         node.pass(20_000);
 
         // then
-        assertEquals("API " + expected, users());
+        assertEquals(expected, users());
     }
 
-    /** Ann's request saves twice. Her second save is noticed when her request has ended. */
-    @ParameterizedTest
-    @CsvSource({"400, 200", "0, 1200"})
-    void shouldNameNoWrongUserIfAnObserverStallsDuringARequest(long stallMillis, long delayMillis)
-            throws IOException {
+    /** Bob's second save is found a second later than his line. */
+    @Test
+    void shouldNotGiveALateSaveToTheUserBefore() throws IOException {
         // given
         node.isObserver = true;
         save(1);
         node.log(line("ann"));
-
-        // when
-        node.stall(stallMillis);
-        node.pass(delayMillis);
-        node.noticeLagMillis = stallMillis + delayMillis;
-        save(1);
-        node.noticeLagMillis = 0;
+        node.pass(500);
         save(1);
         node.log(line("bob"));
+
+        // when
+        node.noticeLagMillis = 700;
+        node.pass(700);
+        save(1);
+        node.noticeLagMillis = 0;
         node.pass(20_000);
 
         // then
-        assertEquals(stallMillis > 0 ? "API API API" : "ann ann bob", users());
+        assertEquals("ann bob bob", users());
     }
 
     @Test
@@ -230,14 +250,22 @@ class RequestUsersTest {
     }
 
     private String line(String event) {
-        return "::ffff:10.0.0.9 - %s [%s] \"%s /api2/extjs/%s?password=secret HTTP/1.1\" %s %d"
+        return "::ffff:10.0.0.9 - %s [%s] \"%s /api2/extjs/%s?password=secret HTTP/1.1\" %s"
                 .formatted(
                         event.replaceAll(":.*", ""),
                         TIME.format(Instant.ofEpochMilli(node.nowMillis())),
                         event.matches(".*:(GET|POST)") ? event.replaceAll(".*:", "") : "PUT",
                         event.endsWith(":storage") ? "storage/nas" : "/access/acl",
-                        event.matches(".*:[0-9]+") ? event.replaceAll(".*:", "") : "200",
-                        event.endsWith(":failed") ? 110 : 25);
+                        answer(event));
+    }
+
+    private static String answer(String event) {
+        String suffix = event.replaceAll(".*:", "");
+        return switch (suffix) {
+            case "gone" -> "500 -";
+            case "failed" -> "200 110";
+            default -> (suffix.matches("[0-9]+") ? suffix : "200") + " 25";
+        };
     }
 
     private String users() throws IOException {

@@ -10,12 +10,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jpmxcfs.fuse.cluster.observer.LocalWriters.Writer;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClusterNodes;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.HaState;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
-import org.jpmxcfs.fuse.proxmox.author.RequestUsers.Mark;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.history.AtomicWrites;
@@ -64,7 +62,11 @@ final class ChangeAuthors implements AutoCloseable {
         this.tree = tree;
         this.nodes = nodes;
         this.log = log;
-        this.writers = new LocalWriters(mountPoint, tree, requests::markAfterwards);
+        this.writers = new LocalWriters(mountPoint, tree);
+    }
+
+    RequestUsers requests() {
+        return requests;
     }
 
     LocalWriters writers() {
@@ -102,34 +104,30 @@ final class ChangeAuthors implements AutoCloseable {
     }
 
     /** Who has made a change, as far as it is certain. Call it once for each change. */
-    Writer of(Change change) {
-        Optional<Writer> process =
+    Author of(Change change) {
+        Optional<Author> process =
                 isLocal(change)
                         ? writers.take(change.path, change.arrival)
                                 .or(() -> writers.ofFirstSave(change.path, change.arrival))
                         : Optional.empty();
         if (process.isPresent()) {
-            return new Writer(withUser(process.get().by(), change), process.get().mark());
+            return withUser(process.get(), change);
         }
-        Author by =
-                Optional.ofNullable(submitted.get(change.path))
-                        .filter(own -> isLocal(change))
-                        .or(() -> logged(change))
-                        .or(() -> recovery(change))
-                        .orElse(Author.UNKNOWN);
-        return new Writer(by, Optional.empty());
+        return Optional.ofNullable(submitted.get(change.path))
+                .filter(own -> isLocal(change))
+                .or(() -> logged(change))
+                .or(() -> recovery(change))
+                .orElse(Author.UNKNOWN);
     }
 
     /** The tree has a change now, as its last entry. */
-    void applied(Change change, Writer writer) {
+    void applied(Change change, Author writer) {
         if (change.mutation instanceof Mutation.MakeDirectory) {
             writers.watchNew(change.path, writer);
         }
-        if (writer.mark().isPresent()) {
+        if (isLocal(change) && writer.isApiWorker()) {
             ownId = change.node;
-            Mark mark = requests.backdated(writer.mark().get(), change.seconds);
-            long before = tree.get().appliedIndex() - 1;
-            requests.changed(writer.by(), change.mutation, change.path, before, mark);
+            requests.observed(writer, change.mutation, change.path, change.seconds);
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.machine.libc.DirectoryEvents;
-import org.jpmxcfs.fuse.proxmox.author.RequestUsers.Mark;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -39,7 +38,6 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
 
     private final Path mountPoint;
     private final Supplier<Tree> tree;
-    private final Supplier<Mark> marks;
     private final Processes processes = new Processes();
     private final Map<String, List<Event>> events = new HashMap<>(); // by path; guarded by this
     private final Map<Integer, Event> newest = new HashMap<>(); // by process; guarded by this
@@ -48,30 +46,22 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     private volatile DirectoryEvents source; // null while the kernel names no processes
     private String refusal = ""; // why it last refused
 
-    /**
-     * A process, which is unknown if it had ended.
-     *
-     * @param mark of the access log at its change, if it is a worker of Proxmox's API
-     */
-    record Writer(Author by, Optional<Mark> mark) {}
-
-    private record NewDirectory(Writer maker, long watchedNanos) {}
+    private record NewDirectory(Author maker, long watchedNanos) {}
 
     private static final class Event {
         private final int process;
-        private final Writer writer;
+        private final Author writer;
         private final long nanos = System.nanoTime();
         private int unusedCount;
 
-        Event(int process, Writer writer, int count) {
+        Event(int process, Author writer, int count) {
             this.process = process;
             this.writer = writer;
             this.unusedCount = count;
         }
     }
 
-    LocalWriters(Path mountPoint, Supplier<Tree> tree, Supplier<Mark> marks) {
-        this.marks = marks;
+    LocalWriters(Path mountPoint, Supplier<Tree> tree) {
         this.mountPoint = mountPoint;
         this.tree = tree;
     }
@@ -107,7 +97,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     }
 
     /** Watches a directory that was just made. What was done in it meanwhile has no events. */
-    void watchNew(String directory, Writer maker) {
+    void watchNew(String directory, Author maker) {
         watch(directory);
         synchronized (this) {
             newDirectories.put(directory, new NewDirectory(maker, System.nanoTime()));
@@ -115,7 +105,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     }
 
     /** Who has made the directory of a path, if the change may have come before it was watched. */
-    private synchronized Optional<Writer> makerOfUnwatched(String path, Arrival arrival) {
+    private synchronized Optional<Author> makerOfUnwatched(String path, Arrival arrival) {
         String directory = path.substring(0, Math.max(0, path.lastIndexOf('/')));
         return Optional.ofNullable(newDirectories.get(directory))
                 .filter(made -> made.watchedNanos - arrival.afterNanos() > 0)
@@ -137,17 +127,15 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     @Override
     public void changed(int process, String path, int countMin) {
         if (process != ProcessHandle.current().pid()) {
-            Author by = processes.of(process, path);
-            Optional<Mark> mark = by.isApiWorker() ? Optional.of(marks.get()) : Optional.empty();
-            add(process, new Writer(by, mark), path, countMin);
+            add(process, processes.of(process, path), path, countMin);
         }
     }
 
-    /** Notes some changes of a process. */
-    synchronized void add(int process, Writer writer, String path, int count) {
+    /** Notes some changes of a process, whose author is unknown if it had ended. */
+    synchronized void add(int process, Author writer, String path, int count) {
         Event last = newest.get(process);
         boolean isRemembered =
-                !writer.by.isKnown()
+                !writer.isKnown()
                         && last != null
                         && System.nanoTime() - last.nanos < ENDED_NANOS_MAX;
         Event event = new Event(process, isRemembered ? last.writer : writer, count);
@@ -192,7 +180,7 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
     }
 
     /** The process that has made a change, if that is certain. Call it once for each change. */
-    synchronized Optional<Writer> take(String path, Arrival arrival) {
+    synchronized Optional<Author> take(String path, Arrival arrival) {
         List<Event> fitting = fitting(path, arrival);
         boolean isComplete = hasUnused(path, arrival) || arrival.isOlderThan(EVENT_NANOS_MAX);
         Optional<Event> used = fitting.stream().filter(event -> event.unusedCount > 0).findFirst();
@@ -203,13 +191,13 @@ final class LocalWriters implements DirectoryEvents.Listener, AutoCloseable {
                         && fitting.stream().map(event -> event.process).distinct().count() == 1;
         return used.or(() -> fitting.stream().findFirst())
                 .map(event -> event.writer)
-                .filter(writer -> isCertain && writer.by.isKnown());
+                .filter(writer -> isCertain && writer.isKnown());
     }
 
     /** The maker of a new directory, if a temporary file in it is named after that process. */
-    Optional<Writer> ofFirstSave(String path, Arrival arrival) {
+    Optional<Author> ofFirstSave(String path, Arrival arrival) {
         return makerOfUnwatched(path, arrival)
-                .filter(maker -> maker.by.isKnown() && path.endsWith(".tmp." + maker.by.pid()));
+                .filter(maker -> maker.isKnown() && path.endsWith(".tmp." + maker.pid()));
     }
 
     /** All changes that were made before this time have been taken. */

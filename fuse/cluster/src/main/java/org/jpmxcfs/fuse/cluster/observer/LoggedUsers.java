@@ -59,11 +59,21 @@ final class LoggedUsers {
 
     /** The user for whom a process has just announced an edit of this guest. */
     Optional<Author> ofEdit(int pid, String guest) {
+        // A worker that has logged something later has finished the earlier request.
+        long sinceSeconds =
+                lines.stream()
+                        .filter(line -> line.message().pid() == pid && line.seconds() < seconds)
+                        .mapToLong(PeerLog.Line::seconds)
+                        .max()
+                        .orElse(0);
         List<Author> found = new ArrayList<>();
         for (PeerLog.Line line : lines) {
             LogMessage said = line.message();
             long age = seconds - line.seconds();
-            if (said.pid() == pid && age >= 0 && age <= EDIT_SECONDS_MAX) {
+            if (said.pid() == pid
+                    && age >= 0
+                    && age <= EDIT_SECONDS_MAX
+                    && line.seconds() >= sinceSeconds) {
                 Matcher edit = EDIT.matcher(said.text());
                 if (edit.matches() && edit.group(1).equals(guest)) {
                     found.add(by(pid, said, said.user(), said.text()));

@@ -157,7 +157,9 @@ public final class ObservedNode implements Ordering, Sequencer {
     /** Waits for a change of the database, and follows it. */
     private long look() throws IOException {
         try {
-            WatchKey key = notices.poll(LOOK_NANOS, TimeUnit.NANOSECONDS);
+            // A user is named only when it is certain that no further save has been made.
+            long waitNanos = requests.isLooking() ? RequestUsers.LOOK_NANOS : LOOK_NANOS;
+            WatchKey key = notices.poll(waitNanos, TimeUnit.NANOSECONDS);
             if (key != null) {
                 key.pollEvents();
                 key.reset();

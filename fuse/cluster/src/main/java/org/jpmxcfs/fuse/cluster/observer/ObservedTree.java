@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.cluster.observer.ChangeAuthors.Change;
-import org.jpmxcfs.fuse.cluster.observer.LocalWriters.Writer;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.Gap;
 import org.jpmxcfs.fuse.cluster.ordering.authors.PartialTransfer;
 import org.jpmxcfs.fuse.data.DatabaseImport;
+import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.log.FileIdentity;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.model.Author;
@@ -104,6 +104,7 @@ final class ObservedTree implements AutoCloseable {
             identity = FileIdentity.of(database);
             gap = "the database of pmxcfs was replaced";
         }
+        RequestUsers.Mark start = authors.requests().mark();
         if (gap != null) {
             compare(gap);
         }
@@ -115,6 +116,7 @@ final class ObservedTree implements AutoCloseable {
         }
         applyAll();
         authors.writers().forgetBefore(drainedNanos);
+        authors.requests().caughtUp(start);
     }
 
     private void applyAll() throws IOException {
@@ -281,8 +283,8 @@ final class ObservedTree implements AutoCloseable {
             readAhead();
         }
         long time = isNow ? now : root.mtime() * 1000;
-        Writer writer = authors.of(change);
-        if (!append(root.writer(), time, writer.by(), mutation).isDone()) {
+        Author writer = authors.of(change);
+        if (!append(root.writer(), time, writer, mutation).isDone()) {
             return false;
         }
         authors.applied(change, writer);

@@ -5,17 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jpmxcfs.fuse.cluster.observer.LocalWriters.Writer;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.Test;
 
 class LocalWritersTest {
-    private static final Writer ANNA = new Writer(new Author(0, 1000, 11, "vim"), Optional.empty());
-    private static final Writer BERT =
-            new Writer(new Author(0, 1001, 12, "nano"), Optional.empty());
+    private static final Author ANNA = new Author(0, 1000, 11, "vim");
+    private static final Author BERT = new Author(0, 1001, 12, "nano");
 
-    private final LocalWriters writers =
-            new LocalWriters(Path.of("/nowhere"), () -> null, () -> null);
+    private final LocalWriters writers = new LocalWriters(Path.of("/nowhere"), () -> null);
 
     /** Of a change that appears from now on, and has not waited long however slow the test is. */
     private static Arrival fromNowOn() {
@@ -25,7 +22,7 @@ class LocalWritersTest {
     @Test
     void shouldNotGiveTheEventOfOneChangeToTheNext() {
         Arrival both = fromNowOn();
-        writers.add(ANNA.by().pid(), ANNA, "file", 1);
+        writers.add(ANNA.pid(), ANNA, "file", 1);
 
         assertEquals(Optional.of(ANNA), writers.take("file", both));
         assertEquals(Optional.empty(), writers.take("file", both));
@@ -34,7 +31,7 @@ class LocalWritersTest {
     @Test
     void shouldGiveAMergedEventToAllChangesOnceNoOtherComes() {
         Arrival old = new Arrival(System.nanoTime(), System.nanoTime() - TimeUnit.HOURS.toNanos(1));
-        writers.add(ANNA.by().pid(), ANNA, "file", 1);
+        writers.add(ANNA.pid(), ANNA, "file", 1);
 
         assertEquals(Optional.of(ANNA), writers.take("file", old));
         assertEquals(Optional.of(ANNA), writers.take("file", old));
@@ -43,16 +40,16 @@ class LocalWritersTest {
     @Test
     void shouldNameNobodyIfTwoProcessesFitOrEventsWereLost() {
         Arrival first = fromNowOn();
-        writers.add(ANNA.by().pid(), ANNA, "file", 1);
-        writers.add(BERT.by().pid(), BERT, "file", 1);
+        writers.add(ANNA.pid(), ANNA, "file", 1);
+        writers.add(BERT.pid(), BERT, "file", 1);
         assertEquals(Optional.empty(), writers.take("file", first));
 
         Arrival second = fromNowOn();
-        writers.add(BERT.by().pid(), BERT, "file", 1);
+        writers.add(BERT.pid(), BERT, "file", 1);
         assertEquals(Optional.of(BERT), writers.take("file", second));
 
         Arrival third = fromNowOn();
-        writers.add(BERT.by().pid(), BERT, "file", 1);
+        writers.add(BERT.pid(), BERT, "file", 1);
         writers.overflowed();
         assertEquals(Optional.empty(), writers.take("file", third));
     }
@@ -61,20 +58,20 @@ class LocalWritersTest {
     void shouldGiveTheMakerOfADirectoryOnlyItsOwnTemporaryFiles() {
         Arrival beforeTheWatch = fromNowOn();
         writers.watchNew("new", ANNA);
-        String own = "new/file.tmp." + ANNA.by().pid();
+        String own = "new/file.tmp." + ANNA.pid();
 
         assertEquals(Optional.of(ANNA), writers.ofFirstSave(own, beforeTheWatch));
         assertEquals(
                 Optional.empty(),
-                writers.ofFirstSave("new/file.tmp." + BERT.by().pid(), beforeTheWatch));
+                writers.ofFirstSave("new/file.tmp." + BERT.pid(), beforeTheWatch));
         assertEquals(Optional.empty(), writers.ofFirstSave(own, fromNowOn()));
     }
 
     @Test
     void shouldRememberAProcessThatEndsBeforeItsLastEventIsRead() {
         Arrival arrival = fromNowOn();
-        writers.add(ANNA.by().pid(), ANNA, "first", 1);
-        writers.add(ANNA.by().pid(), new Writer(Author.UNKNOWN, Optional.empty()), "last", 1);
+        writers.add(ANNA.pid(), ANNA, "first", 1);
+        writers.add(ANNA.pid(), Author.UNKNOWN, "last", 1);
 
         assertEquals(Optional.of(ANNA), writers.take("last", arrival));
     }

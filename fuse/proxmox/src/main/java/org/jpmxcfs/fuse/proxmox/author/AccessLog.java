@@ -31,25 +31,35 @@ final class AccessLog implements AutoCloseable {
             DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss Z");
 
     /** Refusals that come before any work. A request that fails later may have changed files. */
-    private static final Set<String> REFUSED = Set.of("400", "401", "403", "501");
+    private static final Set<String> REFUSED = Set.of("401", "403", "501");
 
     /** The size of {@code {"success":1,"data":null}}. */
     private static final String EMPTY_SUCCESS_BYTES = "25";
 
+    /** From here on, a status says that pveproxy has got no answer from a worker. */
+    private static final int NO_ANSWER_STATUS_MIN = 595;
+
     private final Path file;
     private Tail current; // null while there is no file
     private Tail rotated; // workers write to it until they are replaced; null for none
+
+    /** How a request has ended, as far as pveproxy knows. */
+    enum Ending {
+        DONE,
+        /** It was refused, or failed at a point that the log does not show. */
+        FAILED,
+        /** The client has hung up, or pveproxy has stopped waiting. The worker goes on. */
+        ABANDONED
+    }
 
     /**
      * A request that may have changed something.
      *
      * @param user user or token; empty for a login
      * @param path of the API, without parameters, which may be secret
-     * @param seconds when it ended, since 1970
-     * @param hasResult whether it is of Proxmox's web interface and was answered with more than an
-     *     empty success. That format logs a refusal as 200, too.
+     * @param seconds when it was logged, since 1970
      */
-    record Request(String user, String method, String path, long seconds, boolean hasResult) {
+    record Request(String user, String method, String path, long seconds, Ending ending) {
         static Optional<Request> of(String line) {
             Matcher parts = LINE.matcher(line);
             if (!parts.matches() || REFUSED.contains(parts.group(6))) {
@@ -58,23 +68,34 @@ final class AccessLog implements AutoCloseable {
             try {
                 String path =
                         URLDecoder.decode(
-                                parts.group(5).replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+                                        parts.group(5).replace("+", "%2B"),
+                                        StandardCharsets.ISO_8859_1)
+                                .replaceAll("/+", "/")
+                                .replaceAll("[^!-~]", "?");
                 return Optional.of(
                         new Request(
                                 parts.group(1).equals("-") ? "" : parts.group(1),
                                 parts.group(3),
-                                path.replaceAll("/+", "/").replaceAll("[^!-~]", "?"),
+                                path,
                                 OffsetDateTime.parse(parts.group(2), TIME).toEpochSecond(),
-                                parts.group(4).equals("extjs")
-                                        && !parts.group(7).equals(EMPTY_SUCCESS_BYTES)));
+                                endingOf(parts, path)));
             } catch (IllegalArgumentException | DateTimeParseException malformed) {
                 return Optional.empty();
             }
         }
 
-        /** Whether it was refused, or failed at a point that the log does not show. */
-        boolean hasFailed() {
-            return hasResult && ApiPaths.returnsNothing(method, path);
+        private static Ending endingOf(Matcher parts, String path) {
+            int status = Integer.parseInt(parts.group(6));
+            String size = parts.group(7);
+            if (status >= NO_ANSWER_STATUS_MIN || (status == 500 && size.equals("-"))) {
+                return Ending.ABANDONED;
+            }
+            // The format of Proxmox's web interface logs a failure as 200, with a longer answer.
+            boolean hasErrorText =
+                    parts.group(4).equals("extjs")
+                            && !size.equals(EMPTY_SUCCESS_BYTES)
+                            && ApiPaths.returnsNothing(parts.group(3), path);
+            return status >= 400 || hasErrorText ? Ending.FAILED : Ending.DONE;
         }
 
         String text() {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.proxmox.author;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -87,9 +88,10 @@ final class ApiPaths {
      * @param requests a regular expression, for the beginning of their path, maybe with the method
      */
     record Subject(String requests) {
-        boolean fits(AccessLog.Request request) {
-            return Pattern.matches(
-                    "(?:[A-Z]+ )?(?:" + requests + "|" + BATCH + ")(?:/.*)?", request.text());
+        Predicate<AccessLog.Request> requestTest() {
+            Pattern fitting =
+                    Pattern.compile("(?:[A-Z]+ )?(?:" + requests + "|" + BATCH + ")(?:/.*)?");
+            return request -> fitting.matcher(request.text()).matches();
         }
     }
 

@@ -2,22 +2,34 @@ package org.jpmxcfs.fuse.proxmox.author;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.proxmox.author.AccessLog.Ending;
 import org.jpmxcfs.fuse.proxmox.author.AccessLog.Request;
 import org.jpmxcfs.fuse.proxmox.author.ApiPaths.Subject;
+import org.jpmxcfs.fuse.proxmox.author.RequestUsers.Mark;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Limits;
 
 /**
  * Finds the request behind each save of a worker of Proxmox's API. No clock, no I/O, one thread.
  *
- * <p>A request is logged after its saves. So saves and the requests that fit them are counted in
- * their order, like opening and closing brackets: a save belongs to one of the requests up to the
- * point where none is open. A request too many has changed nothing, or has ended late; then it can
- * be any up to that one. The user is named only if all of these requests have the same. If they
- * have not, the count is repeated without the requests that failed. The files of one {@link
- * Subject} are counted together, so a request for one of them is no request too many for another.
+ * <p>An <i>explanation</i> gives each save of one {@link Subject} a request that can have been open
+ * then. The saves of a request are consecutive ones of one worker. The best explanations leave the
+ * fewest saves without a request, and the fewest requests without a save; a request that has failed
+ * needs none. A user is named only if all of them agree, and no other one's request may have ended
+ * with the save.
+ *
+ * <p>Example: "save, ann's line, save, bob's line" has one best explanation. In "save, save, ann's
+ * line, bob's line" either user can have made either save.
  */
 final class RequestMatching {
     /** After the request that fits, so much time is left for another one that would fit, too. */
@@ -26,11 +38,20 @@ final class RequestMatching {
     /** A request that ends later than this after its save is not found. */
     private static final long REQUEST_SECONDS_MAX = 10;
 
-    /** Earlier saves may still wait for their requests. */
-    private static final long EARLIER_SECONDS = 2;
+    /** A worker may wait so long for its turn and for a lock, after the client has gone. */
+    private static final long ABANDONED_SECONDS_MAX = 30;
+
+    /** Saves that are further apart are not taken for those of one request. */
+    private static final long JOINED_SECONDS_MAX = 2;
+
+    /** The same if a request has ended between them, which is more likely that of the first. */
+    private static final long JOINED_ACROSS_MILLIS_MAX = 250;
+
+    /** An older save is not named, because the requests before it are forgotten. */
+    private static final long DECIDED_SECONDS_MAX = REQUEST_SECONDS_MAX + 5;
 
     /** Then a save or request has no bearing on any decision. */
-    static final long KEPT_SECONDS = REQUEST_SECONDS_MAX + EARLIER_SECONDS + 2;
+    static final long KEPT_SECONDS = ABANDONED_SECONDS_MAX + DECIDED_SECONDS_MAX;
 
     private final List<Logged> requests = new ArrayList<>();
     private final List<Save> saves = new ArrayList<>();
@@ -39,53 +60,12 @@ final class RequestMatching {
     /** The user of the entries of a worker between two indexes. */
     record Match(long firstIndex, long lastIndex, Author by) {}
 
-    private sealed interface Event {
-        /** Requests have odd places, and the saves between two of them the even one there. */
-        long place();
-
-        long seconds();
-    }
-
-    private record Logged(long place, Request request, long readMillis) implements Event {
-        @Override
-        public long seconds() {
-            return request.seconds();
-        }
-    }
-
-    /** The steps by which a worker changes one file. */
-    private static final class Save implements Event {
-        private final Step first;
-        private long lastIndex;
-        private boolean isDecided;
-
-        Save(Step first) {
-            this.first = first;
-            lastIndex = first.lastIndex;
-            isDecided = !first.by.awaitsUser(); // its request is logged all the same
-        }
-
-        boolean isOfSameWorkerAndFile(Step step) {
-            return first.by.pid() == step.by.pid() && first.file.equals(step.file);
-        }
-
-        @Override
-        public long place() {
-            return 2 * first.requestCount;
-        }
-
-        @Override
-        public long seconds() {
-            return first.seconds;
-        }
-    }
-
     /**
      * A change by a worker, which is one of the entries between two indexes.
      *
      * @param file that it changes, or will replace
      * @param continues whether the worker has created the temporary file before
-     * @param requestCount how many requests were logged before it
+     * @param before a moment that has certainly preceded it
      */
     record Step(
             Author by,
@@ -95,132 +75,254 @@ final class RequestMatching {
             long firstIndex,
             long lastIndex,
             long seconds,
-            long requestCount) {}
+            Mark before,
+            long reportedMillis) {}
+
+    /** A line of the log; {@code number} lines came before it. */
+    private static final class Logged {
+        private final long number;
+        private final Request request;
+        private final long readMillis;
+
+        Logged(long number, Request request, long readMillis) {
+            this.number = number;
+            this.request = request;
+            this.readMillis = readMillis;
+        }
+
+        boolean isDone() {
+            return request.ending() == Ending.DONE;
+        }
+    }
+
+    /** The steps by which a worker changes one file. */
+    private static final class Save {
+        private final Step first;
+        private Step last;
+        private boolean isDecided;
+        private List<Logged> settled; // its candidates when they became final; null before
+
+        Save(Step first) {
+            this.first = first;
+            last = first;
+        }
+
+        int worker() {
+            return first.by.pid();
+        }
+
+        boolean canBeOf(Logged line) {
+            Request request = line.request;
+            long laterSeconds = request.seconds() - last.seconds;
+            boolean wasOpen =
+                    request.ending() == Ending.ABANDONED
+                            ? laterSeconds >= -ABANDONED_SECONDS_MAX
+                            : laterSeconds >= 0 && line.number >= last.before.requestCount();
+            return wasOpen
+                    && laterSeconds <= REQUEST_SECONDS_MAX
+                    && (first.by.awaitsUser() || first.by.apiUser().equals(request.user()));
+        }
+    }
 
     long requestCount() {
         return requestCount;
     }
 
-    /** The count without the newest requests, which may have been logged after this time. */
-    long requestCountBefore(long millis) {
-        return requestCount
-                - requests.stream()
-                        .filter(
-                                line ->
-                                        line.readMillis >= millis
-                                                && line.seconds() >= millis / 1000)
-                        .count();
-    }
-
     void add(Request request, long nowMillis) {
-        requests.add(new Logged(2 * requestCount++ + 1, request, nowMillis));
+        requests.add(new Logged(requestCount++, request, nowMillis));
     }
 
     void add(Step step) {
         for (int i = saves.size() - 1; i >= 0 && step.continues; i--) {
             Save save = saves.get(i);
-            if (save.isOfSameWorkerAndFile(step)) {
-                save.lastIndex = step.lastIndex;
+            if (!save.isDecided
+                    && save.worker() == step.by.pid()
+                    && save.first.file.equals(step.file)) {
+                save.last = step;
                 return;
             }
         }
         saves.add(new Save(step));
     }
 
-    /** The users that have become certain, one for all files of a request. */
-    List<Match> decide(long nowMillis) {
+    void clear() {
+        requests.clear();
+        saves.clear();
+    }
+
+    /**
+     * The users that have become certain, one for all files of a request.
+     *
+     * @param knownMillis all saves before this time have been added
+     */
+    List<Match> decide(long nowMillis, long knownMillis) {
+        Map<Subject, Explanations> explained = new HashMap<>();
+        Map<Integer, Logged> continued = new HashMap<>(); // by worker: of its last save, if named
         List<Match> matches = new ArrayList<>();
-        Logged last = null; // of the last match
-        for (Save save : saves) {
-            save.isDecided |= nowMillis / 1000 - save.seconds() > REQUEST_SECONDS_MAX;
-            List<Logged> possible = save.isDecided ? List.of() : likelyFor(save);
-            boolean isSettled =
-                    !possible.isEmpty() && nowMillis - possible.get(0).readMillis >= SETTLE_MILLIS;
-            save.isDecided |= isSettled;
-            Optional<Author> by = isSettled ? author(save, possible) : Optional.empty();
-            if (by.isPresent()) {
-                long first = save.first.firstIndex;
-                Logged request = possible.get(0);
-                if (request.equals(last) && matches.get(matches.size() - 1).by.equals(by.get())) {
-                    first = matches.remove(matches.size() - 1).firstIndex;
+        for (Save save : List.copyOf(saves)) {
+            save.isDecided |= nowMillis / 1000 - save.last.seconds > DECIDED_SECONDS_MAX;
+            Logged previous = continued.remove(save.worker());
+            if (save.isDecided) {
+                continue;
+            }
+            settle(save, explained, knownMillis);
+            Optional<String> user =
+                    save.settled == null || !save.first.by.awaitsUser()
+                            ? Optional.empty()
+                            : common(save, Request::user);
+            if (user.filter(name -> name.length() <= Limits.API_TEXT_BYTES_MAX).isPresent()) {
+                Author by =
+                        save.first.by.workingFor(
+                                user.get(), common(save, Request::text).orElse(""));
+                long firstIndex = save.first.firstIndex;
+                if (save.settled.get(0).equals(previous)
+                        && matches.get(matches.size() - 1).by.equals(by)) {
+                    firstIndex = matches.remove(matches.size() - 1).firstIndex;
                 }
-                matches.add(new Match(first, save.lastIndex, by.get()));
-                last = request;
+                matches.add(new Match(firstIndex, save.last.lastIndex, by));
+                continued.put(save.worker(), save.settled.get(0));
             }
         }
         // A clock may have been set back.
-        saves.removeIf(save -> Math.abs(nowMillis / 1000 - save.seconds()) > KEPT_SECONDS);
-        requests.removeIf(line -> Math.abs(nowMillis / 1000 - line.seconds()) > KEPT_SECONDS);
+        saves.removeIf(save -> Math.abs(nowMillis / 1000 - save.last.seconds) > KEPT_SECONDS);
+        requests.removeIf(
+                line -> Math.abs(nowMillis / 1000 - line.request.seconds()) > KEPT_SECONDS);
         return matches;
     }
 
-    private static Optional<Author> author(Save save, List<Logged> possible) {
-        Request one = possible.get(0).request;
-        if (one.user().isEmpty()
-                || one.user().length() > Limits.API_TEXT_BYTES_MAX
-                || possible.stream().anyMatch(other -> !other.request.user().equals(one.user()))) {
-            return Optional.empty();
+    /** A request that has failed or was abandoned counts only when no other one can come. */
+    private void settle(Save save, Map<Subject, Explanations> explained, long knownMillis) {
+        boolean isOver = knownMillis / 1000 - save.last.seconds > REQUEST_SECONDS_MAX;
+        Predicate<Logged> isOldEnough =
+                line -> line.isDone() && knownMillis - line.readMillis >= SETTLE_MILLIS;
+        if (!isOver && requests.stream().noneMatch(isOldEnough.and(save::canBeOf))) {
+            return;
         }
-        boolean isOneText =
-                possible.stream().allMatch(other -> other.request.text().equals(one.text()));
-        return Optional.of(save.first.by.workingFor(one.user(), isOneText ? one.text() : ""));
-    }
-
-    private List<Logged> likelyFor(Save save) {
-        List<Event> events = eventsAround(save);
-        List<Logged> all = possibleFor(save, events);
-        if (all.isEmpty() || author(save, all).isPresent()) {
-            return all;
-        }
-        events.removeIf(event -> event instanceof Logged logged && logged.request.hasFailed());
-        List<Logged> succeeded = possibleFor(save, events);
-        return succeeded.isEmpty() ? all : succeeded;
-    }
-
-    /** The requests that may have made a save; none while one of them may still be logged. */
-    private static List<Logged> possibleFor(Save save, List<Event> events) {
-        List<Logged> possible = new ArrayList<>();
-        List<Logged> pending = new ArrayList<>(); // since the last point where none was open
-        int openCount = 0; // negative after a request too many
-        boolean isReached = false;
-        boolean isClosed = false;
-        Event previous = null;
-        for (Event event : events) {
-            if (event instanceof Logged logged) {
-                pending.add(logged);
-                openCount--;
-            } else if (previous instanceof Save before
-                    && event instanceof Save next
-                    && before.first.by.pid() == next.first.by.pid()) {
-                isReached |= next.equals(save); // one request may make several saves
-            } else {
-                if (openCount < 0 && previous.seconds() < event.seconds()) {
-                    openCount = 0; // otherwise it may be of this save, which was noticed late
-                }
-                if (openCount == 0 && !isReached) {
-                    pending.clear();
-                }
-                isReached |= event.equals(save);
-                openCount++;
+        Explanations explanations =
+                explained.computeIfAbsent(save.first.subject, Explanations::new);
+        Optional<List<Logged>> candidates = explanations.candidates(save);
+        if (candidates.isPresent() && (isOver || candidates.get().stream().anyMatch(isOldEnough))) {
+            save.isDecided = true;
+            save.settled = candidates.get();
+        } else if (isOver) {
+            // Kept, it would displace the request of each later save by the next one.
+            saves.remove(save);
+            if (!explanations.next.containsKey(save)) {
+                explanations.possible.keySet().forEach(overlapping -> overlapping.isDecided = true);
             }
-            if (isReached && (openCount < 0 || (openCount == 0 && !isClosed))) {
-                isClosed = true;
-                possible.addAll(pending);
-                pending.clear();
-            }
-            previous = event;
         }
-        possible.removeIf(logged -> logged.seconds() < save.seconds());
-        return possible;
     }
 
-    private List<Event> eventsAround(Save save) {
-        Subject subject = save.first.subject;
-        List<Event> events = new ArrayList<>();
-        saves.stream().filter(other -> other.first.subject.equals(subject)).forEach(events::add);
-        requests.stream().filter(logged -> subject.fits(logged.request)).forEach(events::add);
-        events.removeIf(event -> event.seconds() < save.seconds() - EARLIER_SECONDS);
-        events.sort(Comparator.comparingLong(Event::place));
-        return events;
+    /** A text that all candidates of a save have in common. */
+    private static Optional<String> common(Save save, Function<Request, String> part) {
+        List<String> texts =
+                save.settled.stream().map(line -> line.request).map(part).distinct().toList();
+        return texts.size() == 1 && !texts.get(0).isEmpty()
+                ? Optional.of(texts.get(0))
+                : Optional.empty();
+    }
+
+    /** The best explanations of the saves of one subject. */
+    private final class Explanations {
+        private final Map<Save, List<Logged>> possible = new LinkedHashMap<>();
+        private final Map<Save, Save> next = new HashMap<>(); // if it may be of the same request
+        private final Map<Save, Optional<List<Logged>>> found = new HashMap<>();
+        private final Assignment<Save, Logged> lastSaves;
+        private final Assignment<Logged, Save> bySaves;
+
+        /** The same if a worker's saves without a line in between count as one, as is usual. */
+        private final Assignment<Logged, Save> byRuns;
+
+        Explanations(Subject subject) {
+            Predicate<Request> fits = subject.requestTest();
+            List<Logged> lines = requests.stream().filter(line -> fits.test(line.request)).toList();
+            Map<Integer, Save> newest = new HashMap<>(); // by worker
+            Set<Save> withinRuns = new HashSet<>();
+            for (Save save :
+                    saves.stream().filter(it -> it.first.subject.equals(subject)).toList()) {
+                possible.put(
+                        save,
+                        save.settled != null
+                                ? save.settled
+                                : lines.stream().filter(save::canBeOf).toList());
+                Save before = newest.put(save.worker(), save);
+                if (before == null
+                        || save.last.seconds - before.last.seconds > REQUEST_SECONDS_MAX) {
+                    continue;
+                }
+                if (lines.stream()
+                        .noneMatch(line -> line.isDone() && isBetween(before, line, save))) {
+                    withinRuns.add(before);
+                }
+                long pauseMillis = save.first.before.millis() - before.last.reportedMillis;
+                if (withinRuns.contains(before) || pauseMillis <= JOINED_ACROSS_MILLIS_MAX) {
+                    next.put(before, save);
+                }
+            }
+            Map<Save, List<Logged>> last = new LinkedHashMap<>(possible);
+            last.keySet().removeAll(next.keySet());
+            lastSaves = new Assignment<>(last);
+            bySaves = savesOfRequests(Set.of());
+            byRuns = savesOfRequests(withinRuns);
+        }
+
+        private static boolean isBetween(Save before, Logged line, Save after) {
+            return line.number >= before.last.before.requestCount()
+                    && line.number < after.last.before.requestCount();
+        }
+
+        private static boolean isClose(Save before, Save after) {
+            return after.first.seconds - before.last.seconds <= JOINED_SECONDS_MAX;
+        }
+
+        private Assignment<Logged, Save> savesOfRequests(Set<Save> leftOut) {
+            Map<Logged, List<Save>> choices = new LinkedHashMap<>();
+            possible.forEach(
+                    (save, lines) -> {
+                        for (Logged line : lines) {
+                            if (line.request.ending() != Ending.FAILED && !leftOut.contains(save)) {
+                                choices.computeIfAbsent(line, none -> new ArrayList<>()).add(save);
+                            }
+                        }
+                    });
+            return new Assignment<>(choices);
+        }
+
+        /** The requests that may have made a save, in order; empty if an unknown one may have. */
+        Optional<List<Logged>> candidates(Save save) {
+            if (!found.containsKey(save)) {
+                found.put(save, search(save));
+            }
+            return found.get(save);
+        }
+
+        private Optional<List<Logged>> search(Save save) {
+            Set<Logged> lines = new TreeSet<>(Comparator.comparingLong(line -> line.number));
+            if (allows(save, null)) {
+                Optional<List<Logged>> shared =
+                        Optional.ofNullable(next.get(save))
+                                .filter(later -> isClose(save, later))
+                                .flatMap(this::candidates);
+                if (shared.isEmpty()) {
+                    return shared;
+                }
+                lines.addAll(shared.get());
+            }
+            // The lines that follow it at once stay: a later request may have changed nothing.
+            boolean isNext = true;
+            for (Logged line : possible.get(save)) {
+                if (isNext ? lastSaves.allows(save, line) : allows(save, line)) {
+                    lines.add(line);
+                    isNext &= !line.isDone();
+                }
+            }
+            return Optional.of(List.copyOf(lines));
+        }
+
+        /** Whether a best explanation has a save as the last of a request; for null, of none. */
+        private boolean allows(Save save, Logged line) {
+            return lastSaves.allows(save, line)
+                    && (bySaves.allows(line, save) || byRuns.allows(line, save));
+        }
     }
 }

@@ -28,38 +28,23 @@ public final class RequestUsers implements AutoCloseable {
     public static final Path ACCESS_LOG = Path.of("/var/log/pveproxy/access.log");
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestUsers.class);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** An observer notices a change within this time, unless it stalls. */
-    private static final long NOTICE_MILLIS = 100;
-
-    /** A longer time between two reads of the log is a stall of this process. */
-    private static final long STALL_MILLIS = 300;
-
-    /** For so long after a stall, a change that is noticed may have been made during it. */
-    private static final long CATCH_UP_MILLIS = 1_000;
+    /** The time between two reads of the log. */
+    public static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final AccessLog log;
     private final String node;
     private final Supplier<Tree> tree;
     private final InstantSource clock;
     private final BiConsumer<LogMessage, Author> out;
-    private RequestMatching matching = new RequestMatching(); // guarded by this, as the log
-    private long markSeconds; // of the last mark; guarded by this
-    private long readMillis; // of the last read of the log, 0 while idle; guarded by this
-    private Stall stall = new Stall(0, 0); // the last one; guarded by this
+    private final RequestMatching matching = new RequestMatching(); // guarded by this, as the log
+    private long changeMillis; // when the last change was reported; guarded by this
+    private Mark caughtUp = new Mark(0, Long.MAX_VALUE); // of an observer; guarded by this
     private final BackgroundTask task =
             new BackgroundTask("request-users", LOOK_NANOS, this::look, RequestUsers::report);
 
-    /** A moment of the access log, and of the clock in seconds since 1970. */
-    public record Mark(long requestCount, long seconds) {}
-
-    private record Stall(long startMillis, long endMillis) {
-        /** The earliest time of a change that is noticed now, if nothing else has delayed it. */
-        long earliest(long nowMillis) {
-            return Math.abs(nowMillis - endMillis) < CATCH_UP_MILLIS ? startMillis : nowMillis;
-        }
-    }
+    /** A moment of the access log, and of the clock. */
+    public record Mark(long requestCount, long millis) {}
 
     /**
      * Looks for no user before {@link #start}.
@@ -83,54 +68,57 @@ public final class RequestUsers implements AutoCloseable {
         task.startAfter(BackgroundTask.UNTIL_WOKEN);
     }
 
-    /** The present moment. Take it before the worker has the answer to its change. */
+    /** Whether a recent change makes it read the log. */
+    public synchronized boolean isLooking() {
+        return Math.abs(clock.millis() - changeMillis) / 1000 <= RequestMatching.KEPT_SECONDS;
+    }
+
+    /** The present moment. */
     public synchronized Mark mark() {
         try {
-            read();
+            if (isLooking()) {
+                read();
+            }
         } catch (IOException reportedByTheTask) {
             // The user stays unknown.
         }
-        task.wake();
-        markSeconds = clock.millis() / 1000;
-        return new Mark(matching.requestCount(), markSeconds);
-    }
-
-    /** A moment just before a change that was noticed now. Its request may have ended already. */
-    public synchronized Mark markAfterwards() {
-        long seconds = mark().seconds;
-        long earliest = stall.earliest(clock.millis()) - NOTICE_MILLIS;
-        return new Mark(matching.requestCountBefore(earliest), seconds);
-    }
-
-    /**
-     * Corrects a mark by the time of its change. If the change was noticed in a later second, any
-     * request since the start of its own may have ended after it.
-     */
-    public synchronized Mark backdated(Mark noticed, long seconds) {
-        long count =
-                seconds < noticed.seconds
-                        ? matching.requestCountBefore(seconds * 1000)
-                        : noticed.requestCount;
-        return new Mark(Math.min(count, noticed.requestCount), seconds);
+        return new Mark(matching.requestCount(), clock.millis());
     }
 
     private void read() throws IOException {
-        long now = clock.millis();
-        if (readMillis != 0 && now - readMillis > STALL_MILLIS) {
-            stall = new Stall(stall.earliest(readMillis), now);
-        }
-        readMillis = now;
         log.next().forEach(request -> matching.add(request, clock.millis()));
     }
 
     /**
-     * A worker has made a change, which the tree has now.
+     * A worker has made a change, which the tree has now. It still waits for the answer.
      *
      * @param path of the file; for a rename, either of its two
      * @param afterIndex an entry before that of the change
      */
-    public synchronized void changed(
-            Author by, Mutation mutation, String path, long afterIndex, Mark mark) {
+    public synchronized void changed(Author by, Mutation mutation, String path, long afterIndex) {
+        changeMillis = clock.millis();
+        add(by, mutation, path, afterIndex, changeMillis / 1000, mark());
+    }
+
+    /**
+     * An observer has found a change, which is the last entry of the tree now. Its request may have
+     * ended, but not before the observer has last {@linkplain #caughtUp caught up}.
+     *
+     * @param seconds when it was made
+     */
+    public synchronized void observed(Author by, Mutation mutation, String path, long seconds) {
+        changeMillis = clock.millis();
+        add(by, mutation, path, tree.get().appliedIndex() - 1, seconds, caughtUp);
+    }
+
+    /** An observer has reported all changes that were made before a moment. */
+    public synchronized void caughtUp(Mark mark) {
+        caughtUp = mark;
+    }
+
+    private void add(
+            Author by, Mutation mutation, String path, long afterIndex, long seconds, Mark before) {
+        task.wake();
         String file = AtomicWrites.targetOf(path);
         boolean isCreation = mutation instanceof Mutation.Create;
         String source = mutation instanceof Mutation.Rename rename ? rename.from().path() : path;
@@ -147,8 +135,9 @@ public final class RequestUsers implements AutoCloseable {
                                         continues,
                                         afterIndex + 1,
                                         last,
-                                        mark.seconds,
-                                        mark.requestCount))
+                                        seconds,
+                                        before,
+                                        changeMillis))
                 .ifPresent(matching::add);
     }
 
@@ -157,15 +146,14 @@ public final class RequestUsers implements AutoCloseable {
         List<Match> matches;
         boolean isIdle;
         synchronized (this) {
-            isIdle = Math.abs(clock.millis() / 1000 - markSeconds) > RequestMatching.KEPT_SECONDS;
+            isIdle = !isLooking();
             if (isIdle) {
-                matching = new RequestMatching();
+                matching.clear();
                 log.close();
-                readMillis = 0;
             } else {
                 read();
             }
-            matches = matching.decide(clock.millis());
+            matches = matching.decide(clock.millis(), Math.min(clock.millis(), caughtUp.millis));
         }
         for (Match match : matches) {
             Author by = match.by();
