@@ -6,10 +6,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
@@ -17,6 +28,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
 
 /**
@@ -24,8 +36,13 @@ import org.jpmxcfs.materializer.tree.Tree;
  * undo writes, so that the history of every node and observer shows them as one change by one user,
  * also those that Proxmox's API makes on another node.
  *
+ * <p>A killed undo leaves it behind. So it claims only the steps of its own process, and those that
+ * do what it expects.
+ *
  * @param task the request of the undo, with the changes that it takes back
  * @param paths in the form of {@link Names}
+ * @param contents for each path, the checksum of the wanted content; null from an earlier release
+ * @param edits checksums of the values that {@code pvesh} is about to set; empty if it does not run
  */
 public record UndoNote(
         int uid,
@@ -34,13 +51,36 @@ public record UndoNote(
         String program,
         String user,
         String task,
-        List<String> paths) {
+        List<String> paths,
+        List<Integer> contents,
+        List<Integer> edits) {
 
     private static final String DIRECTORY = TreePaths.OWN + "/undo";
     private static final String API_TOOL = "pvesh";
 
-    /** A killed undo leaves its note behind; it must not claim what others do later. */
     private static final Duration VALID = Duration.ofMinutes(10);
+
+    /** A file that an undo is going to change. A content is empty where there is no file. */
+    public record Intent(String path, Optional<byte[]> present, Optional<byte[]> wanted) {}
+
+    /**
+     * The note of an undo.
+     *
+     * @param by its process, with its user and task
+     * @param requested the file for which it is about to run {@code pvesh}, if any
+     */
+    public static UndoNote of(Author by, List<Intent> files, Optional<Intent> requested) {
+        return new UndoNote(
+                by.uid(),
+                by.loginUid(),
+                by.pid(),
+                by.program(),
+                by.apiUser(),
+                by.apiRequest(),
+                files.stream().map(Intent::path).toList(),
+                files.stream().map(file -> checksum(file.wanted)).toList(),
+                requested.map(UndoNote::expectedEdits).orElse(List.of()));
+    }
 
     /** Writes it, and returns its path. The caller deletes that when the undo has ended. */
     public String write(SharedFiles files, long nowMillis) throws IOException {
@@ -63,8 +103,10 @@ public record UndoNote(
      *
      * @param tree the tree at that entry; the result does not use it
      * @param changed a path that the entry changes
+     * @param before its content before that, if it has settings
      */
-    public static UnaryOperator<Entry> attribution(long timeMillis, String changed, Tree tree) {
+    public static UnaryOperator<Entry> attribution(
+            long timeMillis, String changed, Optional<Content> before, Tree tree) {
         Attributes directory = tree.find(DIRECTORY);
         if (directory == null || !directory.isDirectory()) {
             return UnaryOperator.identity();
@@ -76,12 +118,23 @@ public record UndoNote(
                 PastState.content(tree, DIRECTORY + "/" + file.name())
                         .flatMap(json -> StatusJson.find(json, UndoNote.class))
                         .filter(note -> note.author().isPresent())
+                        .filter(note -> note.paths != null && note.paths.contains(changed))
                         .ifPresent(note -> writers.put(note, file.writer()));
             }
         }
+        if (writers.isEmpty()) {
+            return UnaryOperator.identity();
+        }
+        Optional<byte[]> after = PastState.content(tree, changed);
+        int content = checksum(after);
+        Optional<Set<Integer>> edits =
+                changes(changed, before.map(Content::toBytes), after).map(UndoNote::checksums);
         return entry ->
                 writers.keySet().stream()
-                        .filter(note -> note.covers(entry.by(), changed))
+                        .filter(
+                                note ->
+                                        note.covers(
+                                                entry, writers.get(note), changed, content, edits))
                         .findFirst()
                         .map(
                                 note ->
@@ -96,11 +149,113 @@ public record UndoNote(
                         .orElse(entry);
     }
 
-    // Nodes of pmxcfs name no program.
-    private boolean covers(Author by, String path) {
-        return paths != null
-                && paths.contains(path)
-                && (by.pid() == pid || by.program().equals(API_TOOL) || by.program().isEmpty());
+    private boolean covers(
+            Entry step, int node, String path, int content, Optional<Set<Integer>> made) {
+        Author by = step.by();
+        boolean isUnknown = by.program().isEmpty(); // nodes of pmxcfs name no program
+        boolean mayBeRequest = isUnknown || by.program().equals(API_TOOL);
+        if (contents == null || edits == null || contents.size() != paths.size()) {
+            return by.pid() == pid || mayBeRequest;
+        }
+        boolean isWanted = contents.get(paths.indexOf(path)) == content;
+        if (step.origin() == node && (by.pid() == pid || (isUnknown && isWanted))) {
+            return true;
+        }
+        // Proxmox saves a guest several times for one request, and adds edits of its own.
+        boolean isExpected =
+                made.filter(all -> all.isEmpty() || edits.stream().anyMatch(all::contains))
+                        .isPresent();
+        return mayBeRequest && !edits.isEmpty() && (isWanted || isExpected);
+    }
+
+    /** So short that it does not give a secret away. */
+    private static int checksum(Optional<byte[]> content) {
+        CRC32C checksum = new CRC32C();
+        content.ifPresent(checksum::update);
+        return content.isEmpty() ? -1 : (int) checksum.getValue() & 0xFFFF;
+    }
+
+    /** A pending change may be taken back by a request for the value that is in effect. */
+    private static List<Integer> expectedEdits(Intent file) {
+        List<ObjectChange> changes =
+                changes(file.path, file.present, file.wanted).orElse(List.of());
+        Set<Integer> expected = checksums(changes);
+        Optional<ObjectFile> wanted = ObjectFile.read(file.path, file.wanted);
+        for (ObjectChange change : changes) {
+            if (change.key().section().equals(ObjectKey.PENDING)) {
+                ObjectKey guest = change.key().withSection("");
+                for (String name :
+                        change.settings().stream().flatMap(UndoNote::pendingNames).toList()) {
+                    Optional<String> value =
+                            wanted.flatMap(it -> it.find(guest)).flatMap(it -> it.setting(name));
+                    addChecksums(
+                            guest,
+                            new SettingChange(name, ValueForm.TEXT, Optional.empty(), value),
+                            expected);
+                }
+            }
+        }
+        return List.copyOf(expected);
+    }
+
+    private static Stream<String> pendingNames(SettingChange setting) {
+        return setting.name().equals(GuestSettings.DELETE)
+                ? Stream.concat(setting.before().stream(), setting.after().stream())
+                        .flatMap(UndoNote::deletedNames)
+                : Stream.of(setting.name());
+    }
+
+    private static Stream<String> deletedNames(String list) {
+        return Stream.of(list.replace("!", "").split("[,; ]+", -1));
+    }
+
+    /** Empty if the file has no settings, or a version cannot be read. */
+    private static Optional<List<ObjectChange>> changes(
+            String path, Optional<byte[]> before, Optional<byte[]> after) {
+        return ObjectFile.read(path, before)
+                .flatMap(from -> ObjectFile.read(path, after).map(from::changesTo));
+    }
+
+    /** One for each new value, each item that comes or goes, and each object that does. */
+    private static Set<Integer> checksums(List<ObjectChange> changes) {
+        Set<Integer> all = new TreeSet<>();
+        for (ObjectChange change : changes) {
+            ObjectKey key = change.key();
+            if (change.effect() != ObjectChange.Effect.CHANGED) {
+                all.add((key + " " + change.effect()).hashCode());
+            }
+            boolean isPending = key.section().equals(ObjectKey.PENDING);
+            for (SettingChange setting : change.settings()) {
+                if (!isPending || setting.after().isEmpty()) {
+                    addChecksums(key, setting, all);
+                } else if (setting.name().equals(GuestSettings.DELETE)) {
+                    deletedNames(setting.after().get())
+                            .forEach(
+                                    name ->
+                                            addChecksums(
+                                                    key.withSection(""),
+                                                    new SettingChange(
+                                                            name,
+                                                            ValueForm.TEXT,
+                                                            Optional.empty(),
+                                                            Optional.empty()),
+                                                    all));
+                } else {
+                    addChecksums(key.withSection(""), setting, all);
+                }
+            }
+        }
+        return all;
+    }
+
+    private static void addChecksums(ObjectKey key, SettingChange change, Set<Integer> all) {
+        SettingChange setting = Disclosure.WITHOUT_SECRETS.of(key.kind(), change);
+        String place = key + " " + setting.name();
+        all.add((place + setting.after().map("="::concat).orElse("")).hashCode());
+        if (setting.form().hasItems() && !key.kind().isGuest()) { // it may take several requests
+            setting.added().forEach(item -> all.add((place + '+' + item).hashCode()));
+            setting.removed().forEach(item -> all.add((place + '-' + item).hashCode()));
+        }
     }
 
     private Optional<Author> author() {

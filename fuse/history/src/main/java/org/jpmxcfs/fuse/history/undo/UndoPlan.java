@@ -1,13 +1,16 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.UndoNote.Intent;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
@@ -19,6 +22,7 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
@@ -87,22 +91,50 @@ public record UndoPlan(
         if (actions.isEmpty()) {
             return preview.with(List.of(), List.of(), Optional.empty());
         }
-        UndoNote note =
-                new UndoNote(
-                        by.uid(),
-                        by.loginUid(),
-                        by.pid(),
-                        by.program(),
-                        Names.ofText(new AuthorText().user(by)),
-                        task(numberedBy),
-                        actions.stream().map(Action::path).toList());
-        String path = note.write(files.target().files(), System.currentTimeMillis());
+        Author undoing = by.workingFor(Names.ofText(new AuthorText().user(by)), task(numberedBy));
+        List<Intent> intents = actions.stream().map(UndoPlan::intentOf).toList();
+        SharedFiles tree = files.target().files();
+        Deque<String> notes = new ArrayDeque<>();
+        notes.push(
+                UndoNote.of(undoing, intents, Optional.empty())
+                        .write(tree, System.currentTimeMillis()));
         try {
             List<Action> done = new ArrayList<>();
-            Optional<String> trouble = files.carryOut(actions, done::add);
+            Optional<String> trouble =
+                    files.carryOut(
+                            actions,
+                            done::add,
+                            next -> announce(undoing, intentOf(next), intents, notes));
             return preview.with(done, files.remarks(), trouble);
         } finally {
-            discard(path);
+            notes.forEach(this::discard);
+        }
+    }
+
+    private static Intent intentOf(Action action) {
+        return new Intent(action.path(), action.present(), action.wanted());
+    }
+
+    /**
+     * Writes a second note in place of the last such one. It also has the files of the plan that a
+     * request may change on its way, as that of the tokens.
+     */
+    private void announce(Author by, Intent next, List<Intent> planned, Deque<String> notes) {
+        if (notes.size() > 1) {
+            discard(notes.pop());
+        }
+        List<Intent> touched = new ArrayList<>(List.of(next));
+        if (GuestPath.parse(next.path()) == null) {
+            planned.stream()
+                    .filter(file -> GuestPath.parse(file.path()) == null)
+                    .forEach(touched::add);
+        }
+        try {
+            notes.push(
+                    UndoNote.of(by, touched, Optional.of(next))
+                            .write(files.target().files(), System.currentTimeMillis()));
+        } catch (IOException withoutQuorum) {
+            // The step fails by itself, or becomes a change of its own. A rollback must go on.
         }
     }
 

@@ -267,7 +267,11 @@ final class StepReader {
                         List.of(part),
                         sizeOf(before.values()) + sizeOf(List.of(after)) + sizeOf(entry),
                         Optional.empty(),
-                        UndoNote.attribution(entry.timeMillis(), place, tree)));
+                        UndoNote.attribution(
+                                entry.timeMillis(),
+                                place,
+                                before.getOrDefault(place, Found.NOTHING).content(),
+                                tree)));
     }
 
     private static long sizeOf(Collection<Found> files) {

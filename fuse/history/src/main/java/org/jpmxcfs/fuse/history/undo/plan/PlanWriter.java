@@ -54,6 +54,7 @@ final class PlanWriter {
 
     private final RestorationTarget target;
     private final Map<String, Optional<byte[]>> earlier;
+    private final Consumer<Action> announced;
     private final List<String> remarks = new ArrayList<>();
     private final Map<String, Begun> begun = new LinkedHashMap<>(); // by path
 
@@ -61,8 +62,13 @@ final class PlanWriter {
      * A writer for one list of steps.
      *
      * @param earlier contents that files had once, by path
+     * @param announced gets each request to the API, and each rollback, before it begins
      */
-    PlanWriter(RestorationTarget target, Map<String, Optional<byte[]>> earlier) {
+    PlanWriter(
+            RestorationTarget target,
+            Map<String, Optional<byte[]>> earlier,
+            Consumer<Action> announced) {
+        this.announced = announced;
         this.target = target;
         this.earlier = earlier;
     }
@@ -191,7 +197,10 @@ final class PlanWriter {
 
     /** Carries out a step that is not taken back by itself. */
     private void writeAlone(Action action, Optional<ApiUpdate> update) throws IOException {
-        new PlanWriter(target, Map.of()).write(List.of(new Step(action, update)));
+        if (update.isEmpty()) {
+            announced.accept(action);
+        }
+        new PlanWriter(target, Map.of(), announced).write(List.of(new Step(action, update)));
     }
 
     private void requireSendable(Step step) throws RefusedException {
@@ -304,6 +313,7 @@ final class PlanWriter {
         }
         requireAsPlanned(target.files(), action);
         begin(action, Optional.of(update), action.wanted());
+        announced.accept(action);
         try {
             send(action, update);
         } catch (IOException rejected) {
@@ -359,6 +369,7 @@ final class PlanWriter {
     private boolean cleanUp(Action action, ApiUpdate update) throws IOException {
         try {
             for (ProxmoxRequest request : update.cleanUp(read(action))) {
+                announced.accept(replacement(action.path(), read(action), action.present()));
                 target.api().orElseThrow().send(request);
             }
         } catch (IOException refusedAgain) {

@@ -276,6 +276,12 @@ public final class RestorationPlan {
      * changed. Returns why it failed; the actions that were passed to {@code done} have happened.
      */
     public Optional<String> carryOut(List<Action> together, Consumer<Action> done) {
+        return carryOut(together, done, next -> {});
+    }
+
+    /** The same; {@code announced} gets each request to the API, and each rollback, beforehand. */
+    public Optional<String> carryOut(
+            List<Action> together, Consumer<Action> done, Consumer<Action> announced) {
         Optional<String> obstacle =
                 together.stream().flatMap(action -> obstacle(action).stream()).findFirst();
         if (obstacle.isPresent()) {
@@ -283,7 +289,8 @@ public final class RestorationPlan {
         }
         try {
             remarks.addAll(
-                    new PlanWriter(target, earlier).write(StepOrder.of(together, target), done));
+                    new PlanWriter(target, earlier, announced)
+                            .write(StepOrder.of(together, target), done));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(reason(e));
