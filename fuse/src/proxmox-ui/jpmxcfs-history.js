@@ -112,7 +112,8 @@
 
   // Proxmox's tooltips take HTML, so they get no text from outside.
   function userHtml(row) {
-    const hint = Object.hasOwn(USER_HINTS, row.user) ? ` data-qtip="${escaped(USER_HINTS[row.user])}"` : "";
+    const text = Object.hasOwn(USER_HINTS, row.user) ? USER_HINTS[row.user] : row.client && `from ${row.client}`;
+    const hint = text ? ` data-qtip="${escaped(text)}"` : "";
     return `<div class="jpmxcfs-text"${hint}>${escaped(row.user) || "&nbsp;"}</div>`;
   }
 

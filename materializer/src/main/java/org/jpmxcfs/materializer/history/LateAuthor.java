@@ -13,9 +13,13 @@ import org.jpmxcfs.log.model.Mutation.LogMessage;
  * the cluster log, which members of all versions store and pass on.
  *
  * @param origin id of the node that has made the changes
+ * @param client the address that the request came from; empty if it is unknown
  */
-public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by, Source source) {
+public record LateAuthor(
+        long firstIndex, long lastIndex, int origin, Author by, Source source, String client) {
     private static final int PRIORITY_INFO = 6;
+    private static final String ADDRESS = "[0-9a-fA-F:.]{2,45}";
+    private static final Pattern CLIENT = Pattern.compile("^from (" + ADDRESS + "): ");
     private static final Pattern TEXT =
             Pattern.compile(".*\\(entries ([0-9]{1,18}) to ([0-9]{1,18})\\)", Pattern.DOTALL);
 
@@ -33,6 +37,11 @@ public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by,
         }
     }
 
+    /** An author without an address. */
+    public LateAuthor(long firstIndex, long lastIndex, int origin, Author by, Source source) {
+        this(firstIndex, lastIndex, origin, by, source, "");
+    }
+
     /** The user of a worker of Proxmox's API. */
     public LateAuthor(long firstIndex, long lastIndex, int origin, Author by) {
         this(firstIndex, lastIndex, origin, by, Source.ACCESS_LOG);
@@ -43,11 +52,26 @@ public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by,
         return new LateAuthor(firstIndex, lastIndex, 0, by).message(node);
     }
 
+    public static boolean isAddress(String text) {
+        return text.matches(ADDRESS);
+    }
+
+    /** The text of a line of the cluster log, for somebody who may not know addresses. */
+    public static String withoutClient(String text) {
+        return CLIENT.matcher(text).replaceFirst("");
+    }
+
+    /** The same author at an address. */
+    public LateAuthor from(String address) {
+        return new LateAuthor(firstIndex, lastIndex, origin, by, source, address);
+    }
+
     /** Its line, as a node logs it. The entry of the line must have this origin and author. */
     public LogMessage message(String node) {
         String text = "%s (entries %d to %d)".formatted(by.apiRequest(), firstIndex, lastIndex);
+        String from = client.isEmpty() ? "" : "from " + client + ": ";
         return new LogMessage(
-                PRIORITY_INFO, by.pid(), node, by.apiUser(), source.tag, text.strip());
+                PRIORITY_INFO, by.pid(), node, by.apiUser(), source.tag, from + text.strip());
     }
 
     /** What an entry says of earlier ones; empty for most. */
@@ -58,6 +82,7 @@ public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by,
             return Optional.empty();
         }
         Matcher text = TEXT.matcher(line.text());
+        Matcher client = CLIENT.matcher(line.text());
         return Stream.of(Source.values())
                 .filter(source -> source.tag.equals(line.tag()) && text.matches())
                 .findFirst()
@@ -68,12 +93,13 @@ public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by,
                                         Long.parseLong(text.group(2)),
                                         entry.origin(),
                                         entry.by(),
-                                        source));
+                                        source,
+                                        client.find() ? client.group(1) : ""));
     }
 
     /** This author for all entries up to the last of a later one. */
     public LateAuthor through(LateAuthor later) {
-        return new LateAuthor(firstIndex, later.lastIndex, origin, by, source);
+        return new LateAuthor(firstIndex, later.lastIndex, origin, by, source, client);
     }
 
     /** Whether this names the author of an entry, which has this one so far. */
@@ -82,6 +108,13 @@ public record LateAuthor(long firstIndex, long lastIndex, int origin, Author by,
                 && index <= lastIndex
                 && node == origin
                 && (source == Source.REPORT || (author.pid() == by.pid() && author.awaitsUser()));
+    }
+
+    /** Whether this has the address for an entry whose user is known already. */
+    public boolean locates(long index, int node, Author author) {
+        return !client.isEmpty()
+                && author.apiUser().equals(by.apiUser())
+                && covers(index, node, author.withoutApiUser());
     }
 
     /** A change with its user, if this names it; otherwise the same change. */

@@ -85,6 +85,11 @@ final class AllowList {
                 : ANOTHER_USER;
     }
 
+    /** The address from Proxmox's access log, for those who may read its logs. */
+    String client(ChangeHead head) {
+        return user.readsLog() ? head.client() : "";
+    }
+
     /** The node on which a change was made; empty for a takeover. */
     String node(ChangeHead head) {
         if (head.takeover().isPresent()) {

@@ -140,6 +140,7 @@ final class PageBounds {
                 gap.words(ZoneId.systemDefault()),
                 List.of(),
                 0,
-                List.of());
+                List.of(),
+                "");
     }
 }

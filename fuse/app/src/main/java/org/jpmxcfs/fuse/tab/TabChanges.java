@@ -21,6 +21,7 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
      * @param summary in the words of {@code jpmxcfs history}
      * @param guest the id of the guest if the change is an edit of its settings, otherwise 0
      * @param choices the settings to which that undo may be limited
+     * @param client the address of the request; empty if it is unknown, or without Sys.Syslog
      */
     public record Row(
             long number,
@@ -34,7 +35,8 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
             String summary,
             List<Setting> settings,
             long guest,
-            List<String> choices) {}
+            List<String> choices,
+            String client) {}
 
     /**
      * A changed setting. Of a list, only the items that went and came are given.

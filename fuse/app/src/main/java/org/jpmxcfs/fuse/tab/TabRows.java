@@ -131,7 +131,8 @@ record TabRows(AllowList allowed, TabQuery query) {
                 summary,
                 settings,
                 guest,
-                choices);
+                choices,
+                allowed.client(head));
     }
 
     static long seconds(ChangeHead head) {

@@ -19,7 +19,9 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,6 +113,19 @@ class TabChangesTest {
         List<Row> rows = rows(user(name, "/vms/100=VM.Audit " + privileges), ofGuest(100));
 
         assertEquals(users, rows.stream().map(Row::user).collect(Collectors.joining(", ")));
+    }
+
+    @Test
+    void shouldShowTheAddressOnlyToWhoMayReadTheLog() throws IOException {
+        ClusterStory story = history.story();
+        long first = story.lastIndex() + 1;
+        Author bob = ClusterStory.worker("bob@pve", "PUT /nodes/node1/qemu/100/config");
+        story.later(bob.withoutApiUser()).save(WEB, "cores: 1\n");
+        LateAuthor late = new LateAuthor(first, story.lastIndex(), 0, bob).from("192.0.2.9");
+        story.by(bob).add(late.message("node1"));
+
+        assertEquals("192.0.2.9", rows(ADMIN, ofGuest(100)).get(0).client());
+        assertEquals("", rows(OWNER, ofGuest(100)).get(0).client());
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.views.LogLine;
 
 /**
@@ -13,13 +14,13 @@ import org.jpmxcfs.materializer.views.LogLine;
 public final class LogLineJson {
     private LogLineJson() {}
 
-    /** With masks in the line by which Proxmox announces an edit of a guest. */
+    /** With masks in the line by which Proxmox announces an edit of a guest, and no address. */
     public static ObjectNode withoutSecrets(LogLine line) {
-        ObjectNode json = of(line);
-        if (line.text().startsWith("update VM ")) {
-            json.put("msg", Names.toText(Disclosure.WITHOUT_SECRETS.ofRequest(line.text())));
-        }
-        return json;
+        String text = LateAuthor.withoutClient(line.text());
+        boolean isEdit = text.startsWith("update VM ");
+        return of(line).put(
+                        "msg",
+                        Names.toText(isEdit ? Disclosure.WITHOUT_SECRETS.ofRequest(text) : text));
     }
 
     public static ObjectNode of(LogLine line) {

@@ -14,6 +14,7 @@ class LogLineJsonTest {
                 "update VM 100: -args -object secret,data=**********",
                 shown("update VM 100: -args -object secret,data=hunter2"));
         assertEquals(taskEnd, shown(taskEnd));
+        assertEquals("PUT /pools (entries 1 to 2)", shown("from ::1: PUT /pools (entries 1 to 2)"));
     }
 
     private static String shown(String text) {

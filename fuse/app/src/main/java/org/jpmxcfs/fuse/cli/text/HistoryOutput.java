@@ -61,6 +61,9 @@ public final class HistoryOutput {
                         .map(HistoryOutput::removal);
         if (isJson) {
             ObjectNode json = ChangeJson.of(change, words.apply(change));
+            if (!head.client().isEmpty()) {
+                json.put("client", head.client());
+            }
             removal.ifPresent(text -> json.put("contentRemoved", text));
             out.println(json);
         } else {
@@ -109,7 +112,7 @@ public final class HistoryOutput {
                         name(head),
                         Facts.timeOfMillis(head.timeMillis()),
                         head.by().isKnown() ? head.author() : AuthorText.UNKNOWN,
-                        head.node(),
+                        head.node() + (head.client().isEmpty() ? "" : " from " + head.client()),
                         ChangeWords.atLeastOne(change).stream()
                                 .map(Line::toString)
                                 .collect(Collectors.joining("; ")));

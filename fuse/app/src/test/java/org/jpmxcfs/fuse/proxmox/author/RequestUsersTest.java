@@ -244,6 +244,32 @@ class RequestUsersTest {
         assertTrue(users().endsWith(" ann"), users());
     }
 
+    @Test
+    void shouldShowTheAddressOnlyIfItIsCertain() throws IOException {
+        // when
+        save(1);
+        node.log(line("ann"));
+        node.pass(5_000);
+        Author announced =
+                new Author(0, Author.NO_LOGIN, 1, "pvedaemon worke", "bob", "update VM 1");
+        node.save(1, announced, "user.cfg", "user:bob@pve:1:0::::::\n");
+        node.log(line("bob").replace("::ffff:10.0.0.9", "fd00::7"));
+        node.pass(5_000);
+        save(1);
+        node.log(line("ann"));
+        node.log(line("ann").replace("10.0.0.9", "10.0.0.8"));
+        node.pass(5_000);
+
+        // then
+        List<String> clients = new ArrayList<>();
+        for (String line : node.history("--json", "--objects")) {
+            clients.add(JsonMapper.builder().build().readTree(line).path("client").asText());
+        }
+        assertEquals(List.of("10.0.0.9", "fd00::7", ""), clients);
+        assertEquals("ann bob ann", users());
+        assertTrue(node.history("--json").get(1).contains("\"update VM 1\""));
+    }
+
     private void save(int worker) {
         Author by = new Author(0, Author.NO_LOGIN, worker, "pvedaemon worke");
         node.save(1, by, "user.cfg", "user:u" + saveCount++ + "@pve:1:0::::::\n");

@@ -19,6 +19,7 @@ import org.jpmxcfs.log.model.Author;
  * @param undone the one change whose edits it reverses, if the history identifies that. It is
  *     looked for if its {@link UndoRange} has the number of a particular node, and for ordinary
  *     edits.
+ * @param client the address in pveproxy's log, only for those who may read that; empty if unknown
  */
 public record ChangeHead(
         long number,
@@ -29,7 +30,8 @@ public record ChangeHead(
         String node,
         Author by,
         Optional<String> takeover,
-        Optional<Undone> undone) {
+        Optional<Undone> undone,
+        String client) {
 
     /** A change that was taken back, as a whole or in part. */
     public record Undone(ChangeName name, boolean isPartial) {}

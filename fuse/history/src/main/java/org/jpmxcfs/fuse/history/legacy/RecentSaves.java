@@ -109,7 +109,8 @@ public final class RecentSaves {
                         nodes.of(save.origin()),
                         save.by(),
                         Optional.ofNullable(save.takeover()).map(summary -> summary.text(nodes)),
-                        Optional.empty());
+                        Optional.empty(),
+                        "");
         if (save.takeover() != null) {
             return new Change(
                     head,

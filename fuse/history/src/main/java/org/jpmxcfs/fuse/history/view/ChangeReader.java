@@ -80,10 +80,11 @@ final class ChangeReader {
             c.number, c.id, c.time_millis, c.origin, n.name, a.uid, a.login_uid, c.pid, a.program,
             a.api_user, c.task, c.takeover, (SELECT name FROM steps WHERE entry = c.id),
             CASE WHEN c.task GLOB 'undo *@*' THEN (%s)
-                WHEN c.takeover IS NULL AND (c.task = '' OR c.task GLOB 'qmconfig *') THEN (%s) END"""
+                WHEN c.takeover IS NULL AND (c.task = '' OR c.task GLOB 'qmconfig *') THEN (%s) END,
+            c.client"""
                     .formatted(UNDONE_NAME, REVERSED_NAME);
 
-    static final int HEAD_COLUMN_COUNT = 14;
+    static final int HEAD_COLUMN_COUNT = 15;
 
     static final String HEAD_TABLES =
             "change_log c CROSS JOIN authors a ON a.id = c.author LEFT JOIN nodes n ON n.id = c.origin";
@@ -181,7 +182,8 @@ final class ChangeReader {
                         row.text(10),
                         row.text(11)),
                 Optional.ofNullable(row.text(12)),
-                Optional.ofNullable(row.text(14)).map(ChangeReader::undone));
+                Optional.ofNullable(row.text(14)).map(ChangeReader::undone),
+                row.text(15));
     }
 
     private static ChangeHead.Undone undone(String column) {

@@ -89,6 +89,7 @@ final class ChangeRecorder {
                         row.number(ChangeReader.HEAD_COLUMN_COUNT + 3));
         change.number = head.number();
         change.by = head.by();
+        change.client = head.client();
         change.timeMillis = head.timeMillis();
         change.request = new RequestId(row.number(ChangeReader.HEAD_COLUMN_COUNT + 1));
         change.seconds = row.number(ChangeReader.HEAD_COLUMN_COUNT + 2);
@@ -128,14 +129,19 @@ final class ChangeRecorder {
         for (ChangeHead head : namedBy(late, beforeIndex)) {
             RequestId request = RequestId.of(late);
             database.run(
-                    "UPDATE change_log SET author = ?, pid = ?, task = ?, request = ? WHERE id = ?",
+                    "UPDATE change_log SET author = ?, pid = ?, task = ?, request = ?, client = ? WHERE id = ?",
                     ids.author(late.by()),
                     late.by().pid(),
                     OpenChange.taskOf(late.by()),
                     request.code(),
+                    late.client(),
                     head.firstIndex());
             grouping.find(head.firstIndex())
-                    .ifPresent(open -> open.attributeTo(late.by(), request));
+                    .ifPresent(
+                            open -> {
+                                open.attributeTo(late.by(), request);
+                                open.client = late.client();
+                            });
         }
     }
 
@@ -177,11 +183,14 @@ final class ChangeRecorder {
         if (isMoreSpecific(entry.by(), change.by)) {
             change.attributeTo(entry.by(), request);
         }
+        if (change.client.isEmpty() && written.by().apiUser().equals(change.by.apiUser())) {
+            change.client = late.map(LateAuthor::client).orElse("");
+        }
         if (change.number != change.id) {
             database.run("DELETE FROM change_log WHERE id = ?", change.id);
         }
         database.run(
-                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                 change.id,
                 change.number,
                 entry.timeMillis(),
@@ -192,7 +201,8 @@ final class ChangeRecorder {
                 change.request.code(),
                 step.takeover().map(StepReader.Takeover::reason).orElse(null),
                 change.seconds,
-                change.firstSeconds);
+                change.firstSeconds,
+                change.client);
         database.run(
                 "INSERT INTO steps VALUES (?, ?, ?, ?)",
                 entry.index(),

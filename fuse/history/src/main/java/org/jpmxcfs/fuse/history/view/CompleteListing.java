@@ -116,7 +116,8 @@ public final class CompleteListing {
                         nodes.of(edit.origin()),
                         edit.by(),
                         Optional.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        "");
         return new Change(head, List.of(file));
     }
 

@@ -53,6 +53,9 @@ final class OpenChange {
 
     RequestId request = RequestId.NONE;
 
+    /** The address of its author; empty if it is unknown. */
+    String client = "";
+
     OpenChange(long id, int origin, boolean isTakeover, long firstSeconds) {
         this.firstSeconds = firstSeconds;
         this.id = id;

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
@@ -92,11 +93,21 @@ final class StepWindow {
         trim(index);
         boolean isNews = index > recordedIndex;
         for (Slot slot : slots) {
-            if (late.covers(
-                    slot.index(),
-                    slot.step.entry().origin(),
-                    slot.late.map(LateAuthor::by).orElse(slot.step.entry().by()))) {
-                slot.late = Optional.of(late);
+            int origin = slot.step.entry().origin();
+            Author by = slot.late.map(LateAuthor::by).orElse(slot.step.entry().by());
+            boolean isNamed = late.covers(slot.index(), origin, by);
+            if (isNamed || late.locates(slot.index(), origin, by)) {
+                slot.late =
+                        Optional.of(
+                                isNamed
+                                        ? late
+                                        : new LateAuthor(
+                                                slot.index(),
+                                                slot.index(),
+                                                origin,
+                                                by,
+                                                LateAuthor.Source.REPORT,
+                                                late.client()));
                 if (isNews && slot.index() <= recordedIndex) {
                     renamedIndex = Math.min(renamedIndex, slot.index());
                 }

@@ -35,7 +35,7 @@ final class ViewSchema {
             CREATE TABLE change_log (
                 id INTEGER PRIMARY KEY, number INTEGER, time_millis INTEGER, origin INTEGER,
                 author INTEGER, pid INTEGER, task TEXT, request INTEGER, takeover TEXT,
-                seconds INTEGER, first_seconds INTEGER);
+                seconds INTEGER, first_seconds INTEGER, client TEXT);
             CREATE INDEX changes_by_number ON change_log (number);
             CREATE INDEX changes_by_time ON change_log (time_millis, number);
             -- A change has the name of its first step, and is found by that of any step.

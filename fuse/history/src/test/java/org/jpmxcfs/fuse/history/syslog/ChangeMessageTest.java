@@ -72,7 +72,8 @@ class ChangeMessageTest {
                         "0",
                         ALICE,
                         Optional.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        "");
 
         List<String> messages =
                 new ChangeMessage("node1", 12, true, List.of())
@@ -217,7 +218,8 @@ class ChangeMessageTest {
                         "0",
                         ALICE,
                         Optional.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        "");
         Optional<String> place = Optional.of(path);
         ChangedFile file =
                 new ChangedFile(place, place, 8, 9, false, Optional.empty(), List.of(), true);

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.materializer.history.LateAuthor;
 
 /** Reads the new lines of pveproxy's access log, also across its rotation. One thread at a time. */
 final class AccessLog implements AutoCloseable {
@@ -55,11 +56,13 @@ final class AccessLog implements AutoCloseable {
     /**
      * A request that may have changed something.
      *
+     * @param client its address; empty if the line has none
      * @param user user or token; empty for a login
      * @param path of the API, without parameters, which may be secret
      * @param seconds when it was logged, since 1970
      */
-    record Request(String user, String method, String path, long seconds, Ending ending) {
+    record Request(
+            String client, String user, String method, String path, long seconds, Ending ending) {
         static Optional<Request> of(String line) {
             Matcher parts = LINE.matcher(line);
             if (!parts.matches() || REFUSED.contains(parts.group(6))) {
@@ -74,6 +77,7 @@ final class AccessLog implements AutoCloseable {
                                 .replaceAll("[^!-~]", "?");
                 return Optional.of(
                         new Request(
+                                clientOf(line),
                                 parts.group(1).equals("-") ? "" : parts.group(1),
                                 parts.group(3),
                                 path,
@@ -82,6 +86,12 @@ final class AccessLog implements AutoCloseable {
             } catch (IllegalArgumentException | DateTimeParseException malformed) {
                 return Optional.empty();
             }
+        }
+
+        private static String clientOf(String line) {
+            String client =
+                    line.substring(0, line.indexOf(' ')).replaceFirst("^::ffff:(?=.*\\.)", "");
+            return LateAuthor.isAddress(client) ? client : "";
         }
 
         private static Ending endingOf(Matcher parts, String path) {

@@ -57,8 +57,8 @@ final class RequestMatching {
     private final List<Save> saves = new ArrayList<>();
     private long requestCount;
 
-    /** The user of the entries of a worker between two indexes. */
-    record Match(long firstIndex, long lastIndex, Author by) {}
+    /** The user of the entries of a worker between two indexes, and the address, if certain. */
+    record Match(long firstIndex, long lastIndex, Author by, String client) {}
 
     /**
      * A change by a worker, which is one of the entries between two indexes.
@@ -166,20 +166,23 @@ final class RequestMatching {
                 continue;
             }
             settle(save, explained, knownMillis);
-            Optional<String> user =
-                    save.settled == null || !save.first.by.awaitsUser()
-                            ? Optional.empty()
-                            : common(save, Request::user);
-            if (user.filter(name -> name.length() <= Limits.API_TEXT_BYTES_MAX).isPresent()) {
-                Author by =
-                        save.first.by.workingFor(
-                                user.get(), common(save, Request::text).orElse(""));
+            if (save.settled == null) {
+                continue;
+            }
+            String user = common(save, Request::user);
+            String client = common(save, Request::client);
+            boolean isNews = save.first.by.awaitsUser() || !client.isEmpty();
+            if (isNews && !user.isEmpty() && user.length() <= Limits.API_TEXT_BYTES_MAX) {
+                Author by = save.first.by.workingFor(user, common(save, Request::text));
                 long firstIndex = save.first.firstIndex;
-                if (save.settled.get(0).equals(previous)
-                        && matches.get(matches.size() - 1).by.equals(by)) {
+                Match last =
+                        save.settled.get(0).equals(previous)
+                                ? matches.get(matches.size() - 1)
+                                : null;
+                if (last != null && last.by.equals(by) && last.client.equals(client)) {
                     firstIndex = matches.remove(matches.size() - 1).firstIndex;
                 }
-                matches.add(new Match(firstIndex, save.last.lastIndex, by));
+                matches.add(new Match(firstIndex, save.last.lastIndex, by, client));
                 continued.put(save.worker(), save.settled.get(0));
             }
         }
@@ -213,13 +216,11 @@ final class RequestMatching {
         }
     }
 
-    /** A text that all candidates of a save have in common. */
-    private static Optional<String> common(Save save, Function<Request, String> part) {
+    /** A text that all candidates of a save have in common; empty if they differ. */
+    private static String common(Save save, Function<Request, String> part) {
         List<String> texts =
                 save.settled.stream().map(line -> line.request).map(part).distinct().toList();
-        return texts.size() == 1 && !texts.get(0).isEmpty()
-                ? Optional.of(texts.get(0))
-                : Optional.empty();
+        return texts.size() == 1 ? texts.get(0) : "";
     }
 
     /** The best explanations of the saves of one subject. */

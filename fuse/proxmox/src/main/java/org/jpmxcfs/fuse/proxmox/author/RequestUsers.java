@@ -157,7 +157,8 @@ public final class RequestUsers implements AutoCloseable {
         }
         for (Match match : matches) {
             Author by = match.by();
-            out.accept(LateAuthor.message(match.firstIndex(), match.lastIndex(), node, by), by);
+            LateAuthor late = new LateAuthor(match.firstIndex(), match.lastIndex(), 0, by);
+            out.accept(late.from(match.client()).message(node), by);
         }
         return isIdle ? BackgroundTask.UNTIL_WOKEN : LOOK_NANOS;
     }

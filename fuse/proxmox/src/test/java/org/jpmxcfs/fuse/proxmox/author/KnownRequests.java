@@ -29,7 +29,7 @@ public final class KnownRequests {
     /** Whether the request counts as one that may have saved some file. */
     public static boolean hasRule(String method, String path) {
         AccessLog.Request request =
-                new AccessLog.Request("", method, path, 0, AccessLog.Ending.DONE);
+                new AccessLog.Request("", "", method, path, 0, AccessLog.Ending.DONE);
         return Stream.concat(WatchedFiles.paths().stream(), OTHER_FILES.stream())
                 .flatMap(file -> ApiPaths.of(file, false).stream())
                 .anyMatch(subject -> subject.requestTest().test(request));

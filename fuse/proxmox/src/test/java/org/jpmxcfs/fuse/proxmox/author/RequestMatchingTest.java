@@ -104,7 +104,7 @@ class RequestMatchingTest {
         lines.add(
                 new Line(
                         loggedMillis,
-                        new Request(user, "PUT", "/access/acl", loggedMillis / 1000, ending)));
+                        new Request("", user, "PUT", "/access/acl", loggedMillis / 1000, ending)));
     }
 
     private List<Match> match(boolean isObserver) {

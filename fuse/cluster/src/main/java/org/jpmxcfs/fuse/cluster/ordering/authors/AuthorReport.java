@@ -11,6 +11,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.AuthorCodec;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.MalformedException;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 
 /**
@@ -28,8 +29,11 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
     private static final byte SAME_AUTHOR = 0;
     private static final byte NEW_AUTHOR = 1;
 
-    /** Exceeds the size of a claim with the longest author. */
-    private static final int CLAIM_BYTES_MAX = 640;
+    /** Exceeds the size of a claim with the longest author and address. */
+    private static final int CLAIM_BYTES_MAX = 768;
+
+    /** Marks a claim that only has the address for the next ones. No step has its fingerprints. */
+    private static final Author OF_CLIENT = new Author(0, Author.NO_LOGIN, 0, "client");
 
     /** The status entry, with as many of the newest claims as fit, and without secrets. */
     public byte[] encode() {
@@ -40,21 +44,37 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
         int size = out.position();
         Claim previous = null;
         for (Claim claim : claims) {
-            out.putLong(claim.version()).putInt((int) claim.seconds());
-            out.putInt(claim.before()).putInt(claim.after());
-            if (previous != null && claim.hasAuthorOf(previous)) {
-                out.put(SAME_AUTHOR);
-            } else {
-                previous = claim;
-                out.put(NEW_AUTHOR).putLong(claim.requestEnd());
-                AuthorCodec.encodeLong(withoutSecrets(claim.by()), out);
+            boolean isNew =
+                    previous == null
+                            || !claim.hasAuthorOf(previous)
+                            || !claim.client().equals(previous.client());
+            if (isNew && !claim.client().isEmpty()) {
+                Author address = OF_CLIENT.workingFor(claim.client(), "");
+                encodeClaim(
+                        new Claim(claim.version(), claim.seconds(), 0, 0, address, 0), true, out);
             }
+            encodeClaim(claim, isNew, out);
+            previous = claim;
             if (out.position() > StatusEntries.VALUE_BYTES_MAX) {
                 break;
             }
             size = out.position();
         }
         return Arrays.copyOf(out.array(), size);
+    }
+
+    private static void encodeClaim(Claim claim, boolean hasNewAuthor, ByteBuffer out) {
+        out.putLong(claim.version()).putInt((int) claim.seconds());
+        out.putInt(claim.before()).putInt(claim.after());
+        out.put(hasNewAuthor ? NEW_AUTHOR : SAME_AUTHOR);
+        if (hasNewAuthor) {
+            out.putLong(claim.requestEnd());
+            AuthorCodec.encodeLong(withoutSecrets(claim.by()), out);
+        }
+    }
+
+    private static boolean isOfClient(Claim claim) {
+        return claim.by().withoutApiUser().equals(OF_CLIENT);
     }
 
     private static Author withoutSecrets(Author by) {
@@ -73,7 +93,9 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
             Claim last = new Claim(version, 0, 0, 0, Author.UNKNOWN, 0);
             while (in.hasRemaining()) {
                 last = decodeClaim(in, last);
-                claims.add(last);
+                if (!isOfClient(last)) {
+                    claims.add(last);
+                }
             }
             return new AuthorReport(isRunning, version, List.copyOf(claims));
         } catch (BufferUnderflowException e) {
@@ -91,7 +113,9 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
         long requestEnd = isNew ? in.getLong() : newer.requestEnd();
         Author by = isNew ? AuthorCodec.decodeLong(in) : newer.by();
         require(by.isKnown(), "claim without an author");
-        return new Claim(version, seconds, before, after, by, requestEnd);
+        String client = isOfClient(newer) ? newer.by().apiUser() : isNew ? "" : newer.client();
+        require(client.isEmpty() || LateAuthor.isAddress(client), "invalid address");
+        return new Claim(version, seconds, before, after, by, requestEnd, client);
     }
 
     private static boolean flag(ByteBuffer in) throws MalformedException {

@@ -17,8 +17,21 @@ import org.jpmxcfs.materializer.tree.Tree;
  * @param after that after the step
  * @param requestEnd if pveproxy's log has named the user, the version of the last step of that
  *     request; otherwise 0. It tells two requests with the same text apart.
+ * @param client the address that the request came from; empty if it is unknown
  */
-public record Claim(long version, long seconds, int before, int after, Author by, long requestEnd) {
+public record Claim(
+        long version,
+        long seconds,
+        int before,
+        int after,
+        Author by,
+        long requestEnd,
+        String client) {
+    /** A claim without an address. */
+    public Claim(long version, long seconds, int before, int after, Author by, long requestEnd) {
+        this(version, seconds, before, after, by, requestEnd, "");
+    }
+
     /** A checksum of a path and its attributes, the same on all nodes. It omits the content. */
     static int fingerprint(Tree tree, String path) {
         CRC32C checksum = new CRC32C();
@@ -43,7 +56,12 @@ public record Claim(long version, long seconds, int before, int after, Author by
         return by.equals(other.by) && requestEnd == other.requestEnd;
     }
 
-    Claim madeBy(Author author, long end) {
-        return new Claim(version, seconds, before, after, author, end);
+    /** Whether pveproxy's log may still add the user or the address. */
+    boolean awaitsRequest() {
+        return by.isApiWorker() && requestEnd == 0 && client.isEmpty();
+    }
+
+    Claim madeBy(Author author, long end, String address) {
+        return new Claim(version, seconds, before, after, author, end, address);
     }
 }

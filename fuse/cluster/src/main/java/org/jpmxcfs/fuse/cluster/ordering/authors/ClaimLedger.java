@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.status.AuthorStatus.State;
 import org.jpmxcfs.log.model.Author;
@@ -150,7 +151,10 @@ public final class ClaimLedger {
         for (Step step : own) {
             if (late.covers(step.index, step.origin, step.claim.by())) {
                 end = Math.max(end, step.claim.version());
-                step.claim = step.claim.madeBy(late.by(), end);
+                step.claim = step.claim.madeBy(late.by(), end, late.client());
+                hasNews = true;
+            } else if (late.locates(step.index, step.origin, step.claim.by())) {
+                step.claim = step.claim.madeBy(step.claim.by(), 0, late.client());
                 hasNews = true;
             }
         }
@@ -208,20 +212,26 @@ public final class ClaimLedger {
                 (step, claim) -> {
                     boolean isLogged = claim.requestEnd() != 0;
                     Author by = isLogged ? claim.by().withoutApiUser() : claim.by();
-                    if (!by.equals(step.claim.by())) {
-                        step.claim = step.claim.madeBy(by, 0);
+                    String client = isLogged ? "" : claim.client();
+                    if (!by.equals(step.claim.by()) || !client.isEmpty()) {
+                        step.claim = step.claim.madeBy(by, 0, client);
                         append(found, step);
                     }
                     if (isLogged) {
                         requests.merge(
                                 claim.requestEnd(),
-                                new LateAuthor(step.index, step.index, step.origin, claim.by()),
+                                new LateAuthor(step.index, step.index, step.origin, claim.by())
+                                        .from(claim.client()),
                                 LateAuthor::through);
                     }
                 });
-        unnamed.removeIf(step -> claimed.containsKey(step) && !claimed.get(step).by().awaitsUser());
+        unnamed.removeIf(step -> claimed.containsKey(step) && isComplete(step, claimed.get(step)));
         found.addAll(requests.values());
         return found;
+    }
+
+    private boolean isComplete(Step step, Claim claim) {
+        return !claim.by().awaitsUser() && !(claim.awaitsRequest() && isRecent(step));
     }
 
     /** The unnamed steps that their origins have claimed, the oldest first. */
@@ -262,23 +272,29 @@ public final class ClaimLedger {
                         step.index,
                         step.origin,
                         step.claim.by(),
-                        LateAuthor.Source.REPORT);
+                        LateAuthor.Source.REPORT,
+                        step.claim.client());
         LateAuthor last = found.isEmpty() ? null : found.get(found.size() - 1);
         if (last != null
                 && last.lastIndex() >= step.index - 1
                 && last.origin() == next.origin()
-                && last.by().equals(next.by())) {
+                && last.by().equals(next.by())
+                && last.client().equals(next.client())) {
             found.set(found.size() - 1, last.through(next));
         } else {
             found.add(next);
         }
     }
 
-    /** The other nodes that are about to report a step, or the user of one. */
+    /** The other nodes that are about to report a step, or the request behind one. */
     synchronized List<Integer> awaitedNodes() {
+        return nodesOf(Claim::awaitsRequest);
+    }
+
+    private List<Integer> nodesOf(Predicate<Claim> isIncomplete) {
         return unnamed.stream()
                 .filter(step -> isRecent(step) && isRunning(step.origin))
-                .filter(step -> !isReported(step) || step.claim.by().awaitsUser())
+                .filter(step -> !isReported(step) || isIncomplete.test(step.claim))
                 .map(step -> step.origin)
                 .distinct()
                 .toList();
@@ -286,7 +302,7 @@ public final class ClaimLedger {
 
     /** Whether no recent step of any node still waits for its author. */
     synchronized boolean isSettled() {
-        return awaitedNodes().isEmpty()
+        return nodesOf(claim -> claim.by().awaitsUser()).isEmpty()
                 && own.stream().noneMatch(step -> isRecent(step) && step.claim.by().awaitsUser());
     }
 

@@ -12,7 +12,7 @@ public final class AuthorReportTarget implements FuzzTarget {
     public List<byte[]> seeds() {
         List<Claim> claims =
                 List.of(
-                        new Claim(9, 7, 1, 2, ReportingNodes.ALICE, 9),
+                        new Claim(9, 7, 1, 2, ReportingNodes.ALICE, 9, "::1"),
                         new Claim(8, 7, 3, 4, ReportingNodes.ALICE, 9),
                         new Claim(5, 6, 5, 6, ReportingNodes.WORKER, 0));
         return List.of(
@@ -34,7 +34,8 @@ public final class AuthorReportTarget implements FuzzTarget {
                                 one ->
                                         one.madeBy(
                                                 one.by().workingFor(one.by().apiUser(), ""),
-                                                one.requestEnd()))
+                                                one.requestEnd(),
+                                                one.client()))
                         .toList();
         AuthorReport plain = new AuthorReport(read.isRunning(), read.version(), claims);
         assertEquals(plain, AuthorReport.decode(plain.encode()));

@@ -94,6 +94,31 @@ class ClaimLedgerTest {
     }
 
     @Test
+    void shouldPassOnTheAddressAlsoIfTheUserWasKnownBefore() throws Exception {
+        // given
+        long start = one.stored.lastIndex();
+        Author announced = WORKER.workingFor("bob@pve", "update VM 100: -cores 4");
+        one.save(WORKER, "user.cfg", "a");
+        one.save(announced, "100.conf", "b");
+        one.save(announced, "100.conf", "c");
+        assertEquals(2, two.read(one).size());
+
+        // when
+        LateAuthor named = new LateAuthor(start + 1, start + 3, 1, ALICE).from("192.0.2.9");
+        one.append(1, ALICE, named.message("node1"));
+        one.append(
+                1, BOB, new LateAuthor(start + 7, start + 9, 1, BOB).from("::1").message("node1"));
+
+        // then
+        assertEquals(
+                List.of(
+                        new LateAuthor(start + 7, start + 9, 1, announced, Source.REPORT, "::1"),
+                        named),
+                two.read(one));
+        assertEquals(List.of(), two.read(one));
+    }
+
+    @Test
     void shouldNotTakeAClaimForAnotherStepWithTheSameVersion() throws Exception {
         // given a report from a history that the cluster has discarded
         one.isConnected = false;
