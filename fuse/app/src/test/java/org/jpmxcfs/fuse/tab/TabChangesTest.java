@@ -350,6 +350,13 @@ class TabChangesTest {
     }
 
     @Test
+    void shouldListTheFirstSshKey() throws IOException {
+        history.save("a@pve", "priv/authorized_keys", "ssh-rsa a\n");
+
+        assertEquals("SSH key added", rows(ADMIN, ALL).get(0).summary());
+    }
+
+    @Test
     void shouldListEachSecondFactorAndNoLogin() throws IOException {
         String totp = "{'id':'a','created':1,'entry':{'totp':'SECRET','last-count':%d}}";
         for (String factors :

@@ -38,7 +38,7 @@ final class FileEvents {
 
     List<ChangedObject> objectsOf(ChangedFile file) {
         Event plain = eventOf(file);
-        if (!file.isDirectory() && plain instanceof Event.FileChanged && !isGenerated(file)) {
+        if (!file.isDirectory() && plain instanceof Event.FileChanged) {
             List<ChangedObject> named = namedBy(file);
             if (!named.isEmpty()) {
                 return named;
@@ -80,10 +80,6 @@ final class FileEvents {
                 : new Event.SecretChanged(SECRET, secret.effect());
     }
 
-    private static boolean isGenerated(ChangedFile file) {
-        return file.effect() == Effect.ADDED && BackgroundPaths.isGenerated(file.path());
-    }
-
     static Effect effect(boolean existed, boolean exists) {
         return existed && exists ? Effect.CHANGED : exists ? Effect.ADDED : Effect.REMOVED;
     }
@@ -99,7 +95,7 @@ final class FileEvents {
     private boolean isRoutine(ChangedFile file) {
         return (file.isDirectory() && file.paths().size() == 1)
                 || file.path().equals(CA_SERIAL)
-                || isGenerated(file)
+                || (file.effect() == Effect.ADDED && BackgroundPaths.isGenerated(file.path()))
                 || (file.isBlank() && (hasObjects || !change.head().isByHand()))
                 || isBackup(file);
     }
