@@ -271,7 +271,8 @@ class HistoryCommandTest {
             Mutation create = new Mutation.Create(Location.of("long"));
             journal.append(new Entry(14, 0, 0, 0, startMillis, create));
             for (int i = 1; i <= 3_000; i++) {
-                journal.append(new Entry(14 + i, 0, 0, 0, startMillis + i, write("long", "x")));
+                Mutation append = new Mutation.Write(Location.of("long"), i - 1, new byte[] {'x'});
+                journal.append(new Entry(14 + i, 0, 0, 0, startMillis + i, append));
             }
         }
 

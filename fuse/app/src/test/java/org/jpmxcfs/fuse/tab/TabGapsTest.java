@@ -138,8 +138,26 @@ class TabGapsTest {
 
         assertEquals(4, lines.size(), lines::toString);
         assertTrue(lines.get(3).matches(".* history +not recorded from .* to .*"), lines::toString);
+        assertEquals(lines, CommandRun.of("history", "-n", "50", data).out().lines().toList());
         assertEquals(
                 2, CommandRun.of("history", "--json", "--objects", data).out().lines().count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "50, true"})
+    void shouldShowTheStartUnlessTheCountCutsTheList(String count, boolean isShown)
+            throws IOException {
+        addNode("xx");
+        ClusterStory story = nodes.get(0).story();
+        story.makeBase();
+        story.dropHistory();
+        story.at(minute(5)).save(TabStory.WEB, "cores: 5\n");
+        story.at(minute(6)).save(TabStory.WEB, "cores: 6\n");
+
+        String text =
+                CommandRun.of("history", "-n", count, "--data-dir=" + story.data.path()).out();
+
+        assertEquals(isShown, text.contains("not recorded before"), text);
     }
 
     private static Instant minute(int edit) {

@@ -1,12 +1,10 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -243,7 +241,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                         Optional.ofNullable(setting),
                         Optional.ofNullable(search),
                         changes.isAll(),
-                        objectKinds());
+                        kinds.stream().map(this::kindOf).collect(Collectors.toSet()));
         boolean hasPrinted =
                 withPatch
                         ? listing.printPatches(query, withPrivate)
@@ -254,25 +252,13 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         return hasPrinted;
     }
 
-    private Set<ObjectKind> objectKinds() {
-        Set<ObjectKind> all = EnumSet.noneOf(ObjectKind.class);
-        for (String label : kinds) {
-            all.add(
-                    ObjectKind.ofLabel(label)
-                            .orElseThrow(
-                                    () ->
-                                            misuse(
-                                                    "--kind: '%s' is none of %s"
-                                                            .formatted(
-                                                                    Printable.line(label),
-                                                                    Stream.of(ObjectKind.values())
-                                                                            .map(ObjectKind::label)
-                                                                            .collect(
-                                                                                    Collectors
-                                                                                            .joining(
-                                                                                                    ", "))))));
-        }
-        return all;
+    private ObjectKind kindOf(String label) {
+        String all =
+                Stream.of(ObjectKind.values())
+                        .map(ObjectKind::label)
+                        .collect(Collectors.joining(", "));
+        String fault = "--kind: '%s' is none of %s".formatted(Printable.line(label), all);
+        return ObjectKind.ofLabel(label).orElseThrow(() -> misuse(fault));
     }
 
     private void noteOtherGuests(List<GuestLife> withId) {

@@ -82,7 +82,7 @@ class HistoryServiceTest {
     @ParameterizedTest(name = "a command asks: {0}")
     @ValueSource(booleans = {false, true})
     void shouldRebuildAPageThatOnlyReadersTouch(boolean isCommand) throws Exception {
-        damageTable("edits");
+        damageTable("texts");
 
         assertEquals(LINES, lines(isCommand ? command() : resident));
         assertRebuilt();
@@ -91,7 +91,7 @@ class HistoryServiceTest {
     @Test
     void shouldRebuildTheViewOfAStoppedNode() throws Exception {
         resident.close();
-        damageTable("edits");
+        damageTable("texts");
 
         assertEquals(LINES, lines(HistoryService.ofCommand(story.data, Optional::empty)));
     }
@@ -99,7 +99,7 @@ class HistoryServiceTest {
     @Test
     void shouldAnswerSqlAtTheSecondTry() throws IOException {
         resident.close();
-        damageTable("edits");
+        damageTable("texts");
         String[] words = {
             "query",
             "SELECT max(new) FROM changes WHERE setting = 'memory'",

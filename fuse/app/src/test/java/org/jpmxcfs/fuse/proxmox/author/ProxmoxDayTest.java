@@ -29,7 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Replays what was recorded with the daemons of Proxmox VE 9. The day was on three nodes of pmxcfs
  * with an observer on each: two users, a token and root, logged in on different nodes, some at the
  * same time. Only the node of a change knows its process, and the nodes exchange their authors. The
- * events begin with a new Raft cluster, and have an action for most kinds of event.
+ * mishaps are another such day, on which observers are missing for a while, three clients hang up,
+ * and two undos are killed. The events begin with a new Raft cluster, and have an action for most
+ * kinds of event.
  *
  * <p>The first line of a recording is the tree before. Each other line is a change with the author
  * that its node knew then, or a line of a node's access log, or the user that the daemon found for
@@ -50,7 +52,7 @@ class ProxmoxDayTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"proxmox-day, 3", "proxmox-events, 1"})
+    @CsvSource({"proxmox-day, 3", "proxmox-mishaps, 3", "proxmox-events, 1"})
     void shouldTellEachActionInItsWordsWithItsUser(
             String name, int nodeCount, @TempDir Path directory)
             throws IOException, MalformedException {

@@ -10,7 +10,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -63,7 +62,7 @@ public record ChangeListing(
     private void forEachExpanded(ChangeQuery query, Predicate<Change> action) throws IOException {
         HistoryView.Expander expander = history.view().expander(query);
         try {
-            forEach(
+            forEachWithGaps(
                     query,
                     change -> {
                         try {
@@ -71,7 +70,8 @@ public record ChangeListing(
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }
-                    });
+                    },
+                    gap -> {}); // released scripts expect only changes
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -105,40 +105,33 @@ public record ChangeListing(
     }
 
     /**
-     * Passes on each gap before the changes after it. Gaps older than the newest N are left out.
+     * Passes on each gap before the changes after it. If the count cuts the list, it also cuts the
+     * gaps.
      */
     private void forEachWithGaps(
             ChangeQuery query, Predicate<Change> action, Consumer<Coverage.Gap> onGap)
             throws IOException {
         Deque<Coverage.Gap> gaps = new ArrayDeque<>(history.view().coverage().gaps(query));
-        AtomicBoolean isCut = new AtomicBoolean(count.isPresent());
-        forEach(
-                query,
-                change -> {
-                    long number = change.head().number();
-                    if (isCut.getAndSet(false)) {
-                        gaps.removeIf(gap -> gap.lastIndex() < number);
-                    }
-                    while (!gaps.isEmpty() && gaps.getFirst().firstIndex() <= number) {
-                        onGap.accept(gaps.removeFirst());
-                    }
-                    return action.test(change);
-                });
-        progress.clear();
-        gaps.forEach(onGap);
-    }
-
-    private void forEach(ChangeQuery query, Predicate<Change> action) throws IOException {
         Predicate<Change> print =
                 change -> {
                     progress.clear();
+                    while (!gaps.isEmpty()
+                            && gaps.getFirst().firstIndex() <= change.head().number()) {
+                        onGap.accept(gaps.removeFirst());
+                    }
                     return action.test(change);
                 };
         if (count.isEmpty()) {
             history.forEachChange(query, print);
         } else {
-            printAll(history.newestChanges(query, count.getAsInt()), print);
+            List<Change> newest = history.newestChanges(query, count.getAsInt());
+            if (!newest.isEmpty() && newest.size() == count.getAsInt()) {
+                gaps.removeIf(gap -> gap.lastIndex() < newest.get(0).head().number());
+            }
+            printAll(newest, print);
         }
+        progress.clear();
+        gaps.forEach(onGap);
     }
 
     /**
