@@ -81,7 +81,7 @@ final class HistoryServices {
         web = options.webAddress().isEmpty() ? Optional.empty() : Optional.of(webUi());
 
         addHandlers(host);
-        tabWatch = new TabWatch(TabWatch.SCRIPT, addTabHandlers()::periods);
+        tabWatch = new TabWatch(LinkRequests.TAB_SCRIPT, addTabHandlers()::periods);
     }
 
     private static Optional<String> given(String option) {

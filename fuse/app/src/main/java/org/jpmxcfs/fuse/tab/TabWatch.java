@@ -19,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * nodes which periods this one covers, and fails if Proxmox no longer shows the tab.
  */
 public final class TabWatch implements AutoCloseable {
-    public static final Path SCRIPT = Path.of("/usr/share/jpmxcfs-proxmox-ui/watch.pl");
-
     private static final Logger LOG = LoggerFactory.getLogger(TabWatch.class);
     private static final Duration RUN_EVERY = Duration.ofMinutes(1);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.control;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jpmxcfs.fuse.status.ChangeTimes;
@@ -14,6 +15,9 @@ import org.jpmxcfs.materializer.views.LogLine;
  * They are a format: after an upgrade, a running daemon starts the new version of that process.
  */
 public final class LinkRequests {
+    /** Of the History tab's package. The history process runs it; the daemon stands in for it. */
+    public static final Path TAB_SCRIPT = Path.of("/usr/share/jpmxcfs-proxmox-ui/watch.pl");
+
     private LinkRequests() {}
 
     // --- from the daemon ------------------------------------------------------------------------

@@ -106,6 +106,16 @@ final class HistoryChild {
         return report.refresh(new LinkRequests.AskReport(true, LogSetup.isDebug()), wait);
     }
 
+    /** Whether it has nothing to finish, and nothing that {@code health} would warn of. */
+    boolean isIdle(Duration wait) {
+        return report.refresh(new LinkRequests.AskReport(false, LogSetup.isDebug()), wait)
+                        .filter(now -> now.viewTrouble().isEmpty() && now.tabTrouble().isEmpty())
+                        .filter(now -> now.mail() == null || now.mail().trouble().isEmpty())
+                        .isPresent()
+                && silenceNanos() == 0
+                && checked.pendingNanos() == 0;
+    }
+
     /** Asks for a check, and returns the newest result after {@code wait} at most. */
     Optional<Checked> check(Duration wait) {
         return checked.refresh(new LinkRequests.Check(), wait);

@@ -53,8 +53,8 @@ final class HistoryGateway implements AutoCloseable {
 
     private final NodeConfig config;
     private final HistorySupervisor supervisor;
-    private String findings = ""; // guarded by this, as are its bytes
-    private byte[] findingsBytes = {};
+    private String findings = ""; // guarded by this
+    private volatile Optional<byte[]> findingsBytes = Optional.empty();
 
     /**
      * A gateway whose process is not started yet.
@@ -62,7 +62,7 @@ final class HistoryGateway implements AutoCloseable {
      * @param startIndex the applied index before clients can change anything
      * @param forChild answers the requests of the process
      */
-    HistoryGateway(NodeConfig config, long startIndex, Handlers forChild) {
+    HistoryGateway(NodeConfig config, long startIndex, Handlers forChild, HistoryDemand demand) {
         this.config = config;
         LinkRequests.Begin begin =
                 new LinkRequests.Begin(
@@ -77,6 +77,7 @@ final class HistoryGateway implements AutoCloseable {
         supervisor =
                 new HistorySupervisor(
                         changed -> HistoryChild.start(command(), begin, forChild, changed),
+                        isRunning -> isAlwaysNeeded() || demand.look(isRunning),
                         HistorySupervisor.Times.USUAL);
     }
 
@@ -117,10 +118,10 @@ final class HistoryGateway implements AutoCloseable {
     }
 
     void start() {
-        supervisor.startAfter(isNeededAtOnce() ? Duration.ZERO : START_AFTER);
+        supervisor.startAfter(isAlwaysNeeded() ? Duration.ZERO : START_AFTER);
     }
 
-    private boolean isNeededAtOnce() {
+    private boolean isAlwaysNeeded() {
         NodeConfig.Services wanted = config.services();
         return wanted.web().isPresent()
                 || wanted.syslog().isPresent()
@@ -129,7 +130,7 @@ final class HistoryGateway implements AutoCloseable {
 
     /** Waits for the services that options ask for, and returns why one is missing. */
     Optional<String> awaitServices() {
-        if (!isNeededAtOnce()) {
+        if (!isAlwaysNeeded()) {
             return Optional.empty();
         }
         try {
@@ -208,7 +209,13 @@ final class HistoryGateway implements AutoCloseable {
     /** The number of findings of {@code check}, within some seconds; empty before a result. */
     Optional<Long> countFindings() {
         supervisor.awaitStart(CHECK_WITHIN);
-        return supervisor.ready().flatMap(child -> child.check(CHECK_WITHIN)).map(Checked::count);
+        return check(CHECK_WITHIN).map(Checked::count);
+    }
+
+    private Optional<Checked> check(Duration wait) {
+        Optional<Checked> result = supervisor.ready().flatMap(child -> child.check(wait));
+        result.ifPresent(checked -> remember(checked.json()));
+        return result;
     }
 
     /** Why the last check has failed, if it has. */
@@ -223,19 +230,16 @@ final class HistoryGateway implements AutoCloseable {
     /** The findings of the last check as JSON. Starts the next check, and does not wait for it. */
     Optional<byte[]> lastFindings() {
         supervisor.startSoon();
-        return supervisor
-                .ready()
-                .flatMap(child -> child.check(Duration.ZERO))
-                .map(checked -> encoded(checked.json()));
+        check(Duration.ZERO);
+        return findingsBytes;
     }
 
-    /** All readers of one result share one array. */
-    private synchronized byte[] encoded(String json) {
+    /** All readers of one result share one array, which outlasts the process. */
+    private synchronized void remember(String json) {
         if (!json.equals(findings)) {
             findings = json;
-            findingsBytes = json.getBytes(StandardCharsets.UTF_8);
+            findingsBytes = Optional.of(json.getBytes(StandardCharsets.UTF_8));
         }
-        return findingsBytes;
     }
 
     @Override

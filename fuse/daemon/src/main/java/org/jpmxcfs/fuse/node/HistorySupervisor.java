@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a history process running: starts it, kills it when it stops answering, and starts it again
- * after growing pauses. Any thread may call.
+ * Runs a history process while one is needed: starts it, ends it when it is idle, kills it when it
+ * stops answering, and starts it again after growing pauses. Any thread may call.
  *
  * <p>The kernel kills the process when the thread that started it ends. So only the supervisor's
  * own thread starts it.
@@ -36,20 +36,35 @@ final class HistorySupervisor implements AutoCloseable {
      * @param killedAfter without an answer; twice as long while the process starts
      * @param firstPause before a restart; it doubles with each failure
      * @param longestPause also the time after which a process counts as stable again
+     * @param lookEvery between two looks for work
+     * @param keptAfterWork how long the process stays after the last work
+     * @param keptAfterQuestion the same after a request; a monitor asks every five minutes
      */
     record Times(
             Duration probeEvery,
             Duration silentAfter,
             Duration killedAfter,
             Duration firstPause,
-            Duration longestPause) {
+            Duration longestPause,
+            Duration lookEvery,
+            Duration keptAfterWork,
+            Duration keptAfterQuestion) {
         static final Times USUAL =
                 new Times(
                         Duration.ofMinutes(3),
                         Duration.ofSeconds(5),
                         Duration.ofSeconds(45),
                         Duration.ofSeconds(1),
-                        Duration.ofMinutes(5));
+                        Duration.ofMinutes(5),
+                        Duration.ofMinutes(1),
+                        Duration.ofMinutes(2),
+                        Duration.ofMinutes(8));
+    }
+
+    /** See {@link HistoryDemand#look}. */
+    @FunctionalInterface
+    interface Demand {
+        boolean look(boolean isRunning);
     }
 
     /** Starts a process. */
@@ -64,6 +79,7 @@ final class HistorySupervisor implements AutoCloseable {
     }
 
     private final Starter starter;
+    private final Demand demand;
     private final Times times;
     private final BackgroundTask task;
 
@@ -72,14 +88,17 @@ final class HistorySupervisor implements AutoCloseable {
     private final AtomicLong failures = new AtomicLong();
     private volatile boolean isStopping;
     private volatile long warmProcessId; // of the last process that answered a relay; 0 for none
+    private long neededUntilNanos = System.nanoTime(); // guarded by this
 
     // Used by the thread only.
     private Duration pause;
     private long startNanos = System.nanoTime(); // of the running process, or of the next one
     private long probeNanos; // when the next probe is due
+    private long lookNanos = System.nanoTime(); // the same for the next look
 
-    HistorySupervisor(Starter starter, Times times) {
+    HistorySupervisor(Starter starter, Demand demand, Times times) {
         this.starter = starter;
+        this.demand = demand;
         this.times = times;
         this.pause = times.firstPause();
         this.task =
@@ -90,26 +109,44 @@ final class HistorySupervisor implements AutoCloseable {
                         (reason, cause) -> LOG.error("no history process: {}", reason, cause));
     }
 
-    /** Starts the process after a delay, or as soon as a request needs it. */
+    /** Looks for work after a delay. A request starts the process before that. */
     void startAfter(Duration delay) {
         task.startAfter(delay.toNanos());
     }
 
-    /** Ends the delay of the first start, but not the pause after a failure. */
+    /** Keeps the process for a request, or starts it; but not in the pause after a failure. */
     void startSoon() {
+        keepFor(times.keptAfterQuestion());
         if (child.isEmpty()) {
             task.wake();
         }
+    }
+
+    private synchronized void keepFor(Duration time) {
+        if (neededNanos() < time.toNanos()) {
+            neededUntilNanos = System.nanoTime() + time.toNanos();
+        }
+    }
+
+    private synchronized long neededNanos() {
+        return neededUntilNanos - System.nanoTime();
     }
 
     private long supervise() {
         if (isStopping) {
             return BackgroundTask.UNTIL_WOKEN;
         }
-        if (child.isEmpty()) {
-            return startIfDue();
+        if (System.nanoTime() - lookNanos >= 0) {
+            lookNanos = System.nanoTime() + times.lookEvery().toNanos();
+            if (demand.look(child.isPresent())) {
+                keepFor(times.keptAfterWork());
+            }
         }
-        HistoryChild running = child.get();
+        long nextNanos = child.isPresent() ? watch(child.get()) : startIfDue();
+        return Math.max(0, Math.min(nextNanos, lookNanos - System.nanoTime()));
+    }
+
+    private long watch(HistoryChild running) {
         if (running.hasEnded()) {
             return failed(running.kill());
         }
@@ -120,9 +157,22 @@ final class HistorySupervisor implements AutoCloseable {
         }
         if (running.isReady()) {
             failure = "";
+            if (neededNanos() <= 0 && running.isIdle(times.silentAfter()) && release()) {
+                running.askToStop();
+                running.kill();
+                return 0;
+            }
             probeIfDue(running);
         }
         return Math.min(times.probeEvery().toNanos(), limitNanos - running.silenceNanos());
+    }
+
+    /** Hides the process from requests, unless one has just come. */
+    private synchronized boolean release() {
+        if (neededNanos() <= 0) {
+            child = Optional.empty();
+        }
+        return child.isEmpty();
     }
 
     /** A probe wakes threads of both processes, so an idle node gets few. */
@@ -134,12 +184,16 @@ final class HistorySupervisor implements AutoCloseable {
     }
 
     private long startIfDue() {
+        if (neededNanos() <= 0 && failure.isEmpty()) {
+            return BackgroundTask.UNTIL_WOKEN;
+        }
         long leftNanos = startNanos - System.nanoTime();
         if (leftNanos > 0) {
             return leftNanos;
         }
         startNanos = System.nanoTime();
         probeNanos = startNanos;
+        keepFor(times.keptAfterWork());
         try {
             child = Optional.of(starter.start(task::wake));
             return 0;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.author.Processes;
+import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;
@@ -99,7 +101,9 @@ final class NodeServices extends NodePart {
                         engine.patientFiles(),
                         () -> OpenPast.upTo(config.data(), storage.tree().appliedIndex()));
         changes = new ChangeSignal(() -> storage.tree().appliedIndex());
-        history = new HistoryGateway(config, storage.tree().appliedIndex(), historyHandlers());
+        history =
+                new HistoryGateway(
+                        config, storage.tree().appliedIndex(), historyHandlers(), historyDemand());
         metrics =
                 config.services()
                         .metrics()
@@ -112,6 +116,20 @@ final class NodeServices extends NodePart {
                                                 notices));
         addHandlers();
         control = new ControlServer(DaemonSockets.of(config.place()), handlers);
+    }
+
+    private HistoryDemand historyDemand() {
+        ReportStore store =
+                config.observed().isPresent()
+                        ? new ReportStore.OfPmxcfs()
+                        : new ReportStore.OfDaemon(engine.entries());
+        return new HistoryDemand(
+                () -> storage.tree().appliedIndex(),
+                index -> storage.materializer().hasLastingChangeAfter(index),
+                config.services().dailyMail(),
+                Optional.of(new HistoryDemand.Tab(LinkRequests.TAB_SCRIPT, store))
+                        .filter(tab -> isOfSystem()),
+                Clock.systemDefaultZone());
     }
 
     /** The one handler of each request of the socket. */

@@ -10,9 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.StartingException;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AutoClose;
@@ -24,6 +27,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HistorySupervisorTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
+    private static final Duration MOMENT = Duration.ofMillis(20);
+    private static final HistorySupervisor.Times BRIEF =
+            new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER, MOMENT, MOMENT, NEVER);
+
     /** Answers the first request, and no other. */
     private static final String FREEZES =
             """
@@ -33,12 +40,14 @@ class HistorySupervisorTest {
 
     private final List<Long> startNanos = new CopyOnWriteArrayList<>();
     private final List<Long> processIds = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean hasWork = new AtomicBoolean();
+    private final AtomicInteger looks = new AtomicInteger();
 
     @AutoClose private HistorySupervisor supervisor;
 
     @Test
     void shouldStartAtTheFirstNeedAndLeaveNoProcess() throws IOException {
-        supervise(FREEZES, new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER), NEVER);
+        supervise(FREEZES, keeping(NEVER, NEVER, NEVER), NEVER);
         assertEquals(0, supervisor.status().processId());
 
         long pid = supervisor.require(NEVER).pid();
@@ -50,7 +59,7 @@ class HistorySupervisorTest {
 
     @Test
     void shouldLetAClientRetryWhileTheFirstAnswerIsLate() throws IOException {
-        supervise(FREEZES, new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER), NEVER);
+        supervise(FREEZES, keeping(NEVER, NEVER, NEVER), NEVER);
         byte[] request = "{}\n".getBytes(StandardCharsets.UTF_8);
 
         assertThrows(StartingException.class, () -> supervisor.relay(request, Duration.ZERO));
@@ -66,7 +75,7 @@ class HistorySupervisorTest {
         "echo text instead of a message; exec sleep 600, was killed"
     })
     void shouldSayHowAProcessHasFailedAndRefuseRequests(String script, String expected) {
-        supervise(script, new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER), NEVER);
+        supervise(script, keeping(NEVER, NEVER, NEVER), NEVER);
 
         RefusedException refused =
                 assertThrows(RefusedException.class, () -> supervisor.require(NEVER));
@@ -79,7 +88,7 @@ class HistorySupervisorTest {
     @Test
     void shouldDoubleThePauseAfterEachFailureAlsoIfRequestsComeMeanwhile() {
         Duration first = Duration.ofMillis(20);
-        supervise("exit 1", new HistorySupervisor.Times(NEVER, NEVER, NEVER, first, NEVER), first);
+        supervise("exit 1", keeping(NEVER, NEVER, first), first);
 
         Until.holds(
                 "five starts",
@@ -97,12 +106,56 @@ class HistorySupervisorTest {
     void shouldReplaceAProcessThatStopsAnswering() {
         Duration soon = Duration.ofMillis(50);
         Duration later = Duration.ofMillis(500);
-        supervise(FREEZES, new HistorySupervisor.Times(soon, soon, later, soon, NEVER), soon);
+        supervise(FREEZES, keeping(soon, later, soon), soon);
 
         Until.holds("a second process", () -> processIds.size() >= 2);
 
         assertFalse(ProcessHandle.of(processIds.get(0)).isPresent());
         assertTrue(supervisor.status().failures() >= 1);
+    }
+
+    @Test
+    void shouldEndAnIdleProcessAndStartAnotherForWorkOrARequest() throws IOException {
+        supervise(answering(""), BRIEF, Duration.ZERO);
+
+        for (int count = 1; count <= 2; count++) {
+            int wanted = count;
+            hasWork.set(true);
+            Until.holds("a start", () -> processIds.size() == wanted);
+            Until.holds("its end", () -> ProcessHandle.of(processIds.get(wanted - 1)).isEmpty());
+        }
+        long pid = supervisor.require(NEVER).pid();
+
+        assertEquals(new NodeStatus.HistoryProcess(pid, 0, ""), supervisor.status());
+        assertEquals(3, processIds.size());
+    }
+
+    @Test
+    void shouldKeepAProcessWhoseViewIsBehind() {
+        supervise(answering("it is behind"), BRIEF, Duration.ZERO);
+        hasWork.set(true);
+        Until.holds("a start", () -> supervisor.ready().isPresent());
+
+        int before = looks.get();
+        Until.holds("further looks", () -> looks.get() > before + 10);
+
+        assertEquals(processIds.get(0), supervisor.status().processId());
+    }
+
+    /** Answers each request with a report. */
+    private static String answering(String viewTrouble) {
+        return """
+                exec perl -e '$| = 1; while (read STDIN, $head, 12) {
+                    ($id, $size) = unpack "q>N", $head; read STDIN, $request, $size;
+                    print pack "q>N/a", -$id, q({"result":{"viewTrouble":"%s","tabTrouble":""}}) }'"""
+                .formatted(viewTrouble);
+    }
+
+    /** The times for a process that stays once it is needed. */
+    private static HistorySupervisor.Times keeping(
+            Duration silent, Duration killed, Duration pause) {
+        return new HistorySupervisor.Times(
+                silent, silent, killed, pause, NEVER, NEVER, NEVER, NEVER);
     }
 
     private void supervise(String script, HistorySupervisor.Times times, Duration delay) {
@@ -119,6 +172,10 @@ class HistorySupervisorTest {
                                     HistoryChild.start(builder, begin, new Handlers(), changed);
                             processIds.add(child.pid());
                             return child;
+                        },
+                        isRunning -> {
+                            looks.incrementAndGet();
+                            return !times.equals(BRIEF) || hasWork.getAndSet(false);
                         },
                         times);
         supervisor.startAfter(delay);

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.ordering.authors;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,13 @@ public interface ReportStore {
     /** Tells the History tabs to ask other nodes, as this one is about to stop. */
     void withdrawPeriods() throws IOException;
 
+    /** Gives this node's announcement for the History tabs a new time; false if it has none. */
+    boolean renewAnnouncement(Instant now) throws IOException;
+
+    private static byte[] announcementAt(Instant time) {
+        return Names.toBytes(time.getEpochSecond() + "\0");
+    }
+
     /** The entries of this daemon. */
     record OfDaemon(StatusEntries entries) implements ReportStore {
         @Override
@@ -47,6 +55,12 @@ public interface ReportStore {
         @Override
         public void withdrawPeriods() {
             entries.set(PERIODS_KEY, new byte[0]);
+        }
+
+        @Override
+        public boolean renewAnnouncement(Instant now) {
+            return entries.get("", HISTORY_KEY).isPresent()
+                    && entries.set(HISTORY_KEY, announcementAt(now)).isEmpty();
         }
     }
 
@@ -79,6 +93,17 @@ public interface ReportStore {
         @Override
         public void withdrawPeriods() throws IOException {
             remove(List.of(PERIODS_KEY));
+        }
+
+        @Override
+        public boolean renewAnnouncement(Instant now) throws IOException {
+            try (StatusClient.Connection connection = connect()) {
+                boolean isAnnounced = connection.get("", HISTORY_KEY).isPresent();
+                if (isAnnounced) {
+                    connection.set(HISTORY_KEY, announcementAt(now));
+                }
+                return isAnnounced;
+            }
         }
 
         /** Removes all that an observer has announced, so that no node misses it. */
