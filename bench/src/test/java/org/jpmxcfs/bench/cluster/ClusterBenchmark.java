@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.bench.mount.PacedCalls;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Comparison;
 import org.jpmxcfs.fuse.it.cluster.Latencies;
@@ -19,6 +20,7 @@ import org.jpmxcfs.fuse.it.corosync.MixedCluster;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -78,6 +80,8 @@ public final class ClusterBenchmark implements Callable<Integer> {
             description = "For this program's daemons, such as what a profiler needs.")
     private String javaOptions;
 
+    @Mixin private PacedCalls paced;
+
     private Cluster cluster;
     private MixedCluster peers; // null where there are none
 
@@ -96,6 +100,9 @@ public final class ClusterBenchmark implements Callable<Integer> {
             peers = beside;
             Member leader = cluster.awaitLeader();
             Member follower = cluster.others(leader).get(0);
+            System.out.println("on a follower:");
+            Path own = Path.of("/proc/self/root" + follower.path(""));
+            paced.run(peers == null ? List.of(own) : List.of(own, peers.path("")));
             System.err.println("cluster benchmark: warm-up");
             warmUp(leader);
             warmUp(follower);

@@ -1,0 +1,122 @@
+package org.jpmxcfs.bench.mount;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.bench.Scratch;
+import picocli.CommandLine.Option;
+
+/**
+ * Measures calls as real clients make them: with a pause after each, on daemons that have just
+ * started. The mounts take turns call by call.
+ */
+public final class PacedCalls {
+    private static final Duration PAUSE = Duration.ofMillis(3);
+    private static final int BLOCKS = 3;
+    private static final int CLIENT_WARM_UP = 40; // times a block
+    private static final byte[] CONTENT = new byte[512];
+
+    private enum Call {
+        SAVE,
+        READ,
+        LOCK;
+
+        void run(Path mount) throws IOException {
+            Path file = mount.resolve("paced.cfg");
+            switch (this) {
+                case SAVE -> {
+                    Path temporary = mount.resolve("paced.cfg.tmp.1");
+                    Files.write(temporary, CONTENT, StandardOpenOption.CREATE_NEW);
+                    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+                }
+                case READ -> Files.readAllBytes(file);
+                case LOCK -> Files.delete(Files.createDirectory(mount.resolve("priv/lock/paced")));
+            }
+        }
+    }
+
+    @Option(
+            names = "--paced",
+            paramLabel = "COUNT",
+            description = "Paced calls of each kind in a block (default: ${DEFAULT-VALUE}).")
+    private int count = 500;
+
+    /**
+     * Prints a row for each kind of call and each block.
+     *
+     * @param mounts that of this program, and maybe that of pmxcfs
+     */
+    public void run(List<Path> mounts) throws IOException {
+        // The client's own code must be compiled before, and not on a mount.
+        try (Scratch memory =
+                new Scratch(Files.createTempDirectory(Path.of("/dev/shm"), "jpmxcfs-"))) {
+            measure(List.of(memory.directory()), CLIENT_WARM_UP * count, Duration.ZERO);
+        }
+        System.out.printf("%-42s %21s %21s %15s%n", "", "jpmxcfs", "pmxcfs", "to pmxcfs");
+        System.out.printf(
+                "%-42s %10s %10s %10s %10s %7s %7s%n",
+                "3 ms between calls, µs", "p50", "p99", "p50", "p99", "p50", "p99");
+        for (int block = 0; block < BLOCKS && count > 0; block++) {
+            long[][][] nanos = measure(mounts, count, PAUSE);
+            for (Call call : Call.values()) {
+                String name = call.name().toLowerCase(Locale.ROOT);
+                print(
+                        "%s, calls %d to %d"
+                                .formatted(name, block * count + 1, (block + 1) * count),
+                        nanos[call.ordinal()]);
+            }
+        }
+    }
+
+    /** The times by kind of call, mount and number. */
+    private static long[][][] measure(List<Path> mounts, int times, Duration pause)
+            throws IOException {
+        for (Path mount : mounts) {
+            for (Path directory : List.of(mount.resolve("priv"), mount.resolve("priv/lock"))) {
+                if (Files.notExists(directory)) {
+                    Files.createDirectory(directory);
+                }
+            }
+        }
+        long[][][] nanos = new long[Call.values().length][mounts.size()][times];
+        for (int i = 0; i < times; i++) {
+            for (Call call : Call.values()) {
+                for (int mount = 0; mount < mounts.size(); mount++) {
+                    long begin = System.nanoTime();
+                    call.run(mounts.get(mount));
+                    nanos[call.ordinal()][mount][i] = System.nanoTime() - begin;
+                    LockSupport.parkNanos(pause.toNanos());
+                }
+            }
+        }
+        return nanos;
+    }
+
+    private static void print(String what, long[][] nanos) {
+        System.out.printf("%-42s", what);
+        for (long[] ofMount : nanos) {
+            Arrays.sort(ofMount);
+            System.out.printf(
+                    Locale.ROOT, " %10.1f %10.1f", micros(ofMount, 50), micros(ofMount, 99));
+        }
+        if (nanos.length > 1) {
+            System.out.printf(
+                    Locale.ROOT,
+                    " %7.2f %7.2f",
+                    micros(nanos[0], 50) / micros(nanos[1], 50),
+                    micros(nanos[0], 99) / micros(nanos[1], 99));
+        }
+        System.out.println();
+    }
+
+    private static double micros(long[] sortedNanos, int percentile) {
+        return sortedNanos[sortedNanos.length * percentile / 100] / 1e3;
+    }
+}
