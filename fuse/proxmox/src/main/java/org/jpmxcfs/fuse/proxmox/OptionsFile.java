@@ -74,13 +74,12 @@ public enum OptionsFile {
      * Whether each line of a setting counts, and not only the last. An unknown one may be a list.
      */
     public boolean mayRepeat(String setting) {
-        List<ObjectKind> kinds =
-                this == GUEST
-                        ? List.of(ObjectKind.VM, ObjectKind.CONTAINER)
-                        : List.of(ObjectKind.DATACENTER, ObjectKind.NODE);
+        ObjectKind one = this == GUEST ? ObjectKind.VM : ObjectKind.DATACENTER;
+        ObjectKind other = this == GUEST ? ObjectKind.CONTAINER : ObjectKind.NODE;
         return setting.equals("description")
                 || setting.startsWith(RAW_PREFIX)
-                || kinds.stream().allMatch(kind -> KnownSettings.find(kind, setting).isEmpty());
+                || (KnownSettings.find(one, setting).isEmpty()
+                        && KnownSettings.find(other, setting).isEmpty());
     }
 
     /** The settings of a file, in its order. */

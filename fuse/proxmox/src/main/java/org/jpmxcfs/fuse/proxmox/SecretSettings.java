@@ -29,9 +29,10 @@ public final class SecretSettings {
     /** What stands in the place of a secret. Proxmox's API shows the same. */
     public static final String MASK = "**********";
 
-    private static final Pattern SECRET_WORD =
-            Pattern.compile(
-                    "pass|pwd|secret|token|key|psk|credential|header|authorization|community");
+    private static final List<String> SECRET_WORDS =
+            List.of(
+                    "pass pwd secret token key psk credential header authorization community"
+                            .split(" ", -1));
 
     /** Words that only look secret, and names of the place where a secret is kept. */
     private static final Pattern EXCEPTION =
@@ -94,9 +95,6 @@ public final class SecretSettings {
     /** libiscsi separates the password by a percent sign. */
     private static final Pattern URL_PASSWORD =
             Pattern.compile("//[^:%/@\\s]*+(?::|%3A|%)(?<secret>[^/\\s]+)@");
-
-    /** The swap file of an editor separates lines by zeros. */
-    private static final Pattern LINE = Pattern.compile("[^\\n\\x00]+");
 
     /**
      * The place of a secret in a line.
@@ -189,8 +187,10 @@ public final class SecretSettings {
     }
 
     private static void addOptions(String setting, String line, List<Place> places) {
+        // The search for options is slow, and few lines need it.
+        boolean mayHaveSecret = setting.equals("args") || hasSecretWord(line);
         Matcher option = OPTION.matcher(line);
-        for (int from = 0; option.find(from); ) {
+        for (int from = 0; mayHaveSecret && option.find(from); ) {
             String name = option.group("name");
             int start = option.end();
             from = start;
@@ -203,7 +203,8 @@ public final class SecretSettings {
             }
         }
         Matcher url = URL_PASSWORD.matcher(line);
-        while (url.find()) {
+        int slashes = line.indexOf("//");
+        for (boolean isFound = slashes >= 0 && url.find(slashes); isFound; isFound = url.find()) {
             places.add(new Place(setting + " //", url.start("secret"), url.end("secret")));
         }
     }
@@ -227,10 +228,19 @@ public final class SecretSettings {
     }
 
     private static boolean isSecretName(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        return SECRET_WORD.matcher(lower).find()
-                && SECRET_WORD.matcher(EXCEPTION.matcher(lower).replaceAll(" ")).find()
+        return hasSecretWord(name)
+                && hasSecretWord(EXCEPTION.matcher(name.toLowerCase(Locale.ROOT)).replaceAll(" "))
                 && KnownSettings.ofAnyKind(name).map(SettingRow::hasSecret).orElse(true);
+    }
+
+    private static boolean hasSecretWord(String text) {
+        String lower = text.toLowerCase(Locale.ROOT);
+        for (String word : SECRET_WORDS) {
+            if (lower.contains(word)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a value is no secret although its name suggests one. */
@@ -250,6 +260,9 @@ public final class SecretSettings {
 
     /** Joins places that overlap, because a line can be read in several ways. */
     private static List<Place> disjoint(List<Place> places) {
+        if (places.size() < 2) {
+            return places;
+        }
         List<Place> joined = new ArrayList<>();
         for (Place place : places.stream().sorted(Comparator.comparingInt(Place::start)).toList()) {
             Place last = joined.isEmpty() ? null : joined.get(joined.size() - 1);
@@ -265,13 +278,22 @@ public final class SecretSettings {
     private static String withMasks(String text, Function<String, List<Place>> secretsOfLine) {
         StringBuilder masked = new StringBuilder();
         int copied = 0;
-        Matcher line = LINE.matcher(text);
-        while (line.find()) {
-            for (Place place : secretsOfLine.apply(line.group())) {
-                masked.append(text, copied, line.start() + place.start).append(MASK);
-                copied = line.start() + place.end;
+        for (int start = 0, end; start < text.length(); start = end + 1) {
+            end = endOfLine(text, start);
+            for (Place place : secretsOfLine.apply(text.substring(start, end))) {
+                masked.append(text, copied, start + place.start).append(MASK);
+                copied = start + place.end;
             }
         }
         return masked.append(text, copied, text.length()).toString();
+    }
+
+    /** The swap file of an editor separates lines by zeros. */
+    private static int endOfLine(String text, int start) {
+        int end = start;
+        while (end < text.length() && text.charAt(end) != '\n' && text.charAt(end) != 0) {
+            end++;
+        }
+        return end;
     }
 }

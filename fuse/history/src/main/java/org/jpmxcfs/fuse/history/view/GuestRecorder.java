@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -57,6 +58,7 @@ final class GuestRecorder {
 
     private final DerivedDatabase database;
     private final FactRecorder facts;
+    private GuestDefinition lastDefinition = new GuestDefinition(""); // a step asks several times
 
     GuestRecorder(DerivedDatabase database, FactRecorder facts) {
         this.database = database;
@@ -162,7 +164,7 @@ final class GuestRecorder {
                 && withUidOf(to.after(), ended(key)).isPresent();
     }
 
-    private static Optional<Life> withUidOf(Version version, List<Ended> ended) {
+    private Optional<Life> withUidOf(Version version, List<Ended> ended) {
         Optional<String> uid = definition(version).uid();
         return ended.stream()
                 .map(Ended::life)
@@ -170,8 +172,12 @@ final class GuestRecorder {
                 .findFirst();
     }
 
-    private static GuestDefinition definition(Version version) {
-        return GuestDefinition.of(version.file().flatMap(ObjectFile::content).orElse(new byte[0]));
+    private GuestDefinition definition(Version version) {
+        byte[] content = version.file().flatMap(ObjectFile::content).orElse(new byte[0]);
+        if (!lastDefinition.text().equals(Names.ofBytes(content))) {
+            lastDefinition = GuestDefinition.of(content);
+        }
+        return lastDefinition;
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringTokenizer;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Looks up the rows of {@link SettingTable}. Each command parses the table at startup, so this
@@ -22,6 +23,12 @@ public final class KnownSettings {
 
     /** The rows whose names end in a star, the longer of two that overlap first. */
     private static final List<SettingRow> OPEN_ENDED = new ArrayList<>();
+
+    /** Each line of each file asks several times. Files choose the names, so there are limits. */
+    private static final Map<String, List<SettingRow>> FOUND = new ConcurrentHashMap<>();
+
+    private static final int FOUND_MAX = 2_048;
+    private static final int FOUND_CHARS_MAX = 64;
 
     static {
         for (SettingRow row : ROWS) {
@@ -94,6 +101,17 @@ public final class KnownSettings {
 
     /** The rows of all kinds that fit a name, the most specific first. */
     private static List<SettingRow> rowsFor(String setting) {
+        List<SettingRow> rows = FOUND.get(setting);
+        if (rows == null) {
+            rows = search(setting);
+            if (FOUND.size() < FOUND_MAX && setting.length() <= FOUND_CHARS_MAX) {
+                FOUND.put(setting, rows);
+            }
+        }
+        return rows;
+    }
+
+    private static List<SettingRow> search(String setting) {
         List<SettingRow> rows = new ArrayList<>();
         if (!setting.endsWith(SettingRow.NUMBER)) {
             rows.addAll(BY_NAME.getOrDefault(setting, List.of()));
