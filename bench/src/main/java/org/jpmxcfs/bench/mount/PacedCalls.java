@@ -7,8 +7,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.bench.Scratch;
 import picocli.CommandLine.Option;
@@ -27,6 +29,10 @@ public final class PacedCalls {
         SAVE,
         READ,
         LOCK;
+
+        String label(int first, int last) {
+            return "%s, calls %d to %d".formatted(name().toLowerCase(Locale.ROOT), first, last);
+        }
 
         void run(Path mount) throws IOException {
             Path file = mount.resolve("paced.cfg");
@@ -64,19 +70,14 @@ public final class PacedCalls {
                 "%-42s %10s %10s %10s %10s %7s %7s%n",
                 "3 ms between calls, µs", "p50", "p99", "p50", "p99", "p50", "p99");
         for (int block = 0; block < BLOCKS && count > 0; block++) {
-            long[][][] nanos = measure(mounts, count, PAUSE);
-            for (Call call : Call.values()) {
-                String name = call.name().toLowerCase(Locale.ROOT);
-                print(
-                        "%s, calls %d to %d"
-                                .formatted(name, block * count + 1, (block + 1) * count),
-                        nanos[call.ordinal()]);
-            }
+            int first = block * count + 1;
+            measure(mounts, count, PAUSE)
+                    .forEach((call, nanos) -> print(call.label(first, first + count - 1), nanos));
         }
     }
 
     /** The times by kind of call, mount and number. */
-    private static long[][][] measure(List<Path> mounts, int times, Duration pause)
+    private static Map<Call, long[][]> measure(List<Path> mounts, int times, Duration pause)
             throws IOException {
         for (Path mount : mounts) {
             for (Path directory : List.of(mount.resolve("priv"), mount.resolve("priv/lock"))) {
@@ -85,13 +86,17 @@ public final class PacedCalls {
                 }
             }
         }
-        long[][][] nanos = new long[Call.values().length][mounts.size()][times];
+        Map<Call, long[][]> nanos = new EnumMap<>(Call.class);
+        for (Call call : Call.values()) {
+            nanos.put(call, new long[mounts.size()][times]);
+        }
         for (int i = 0; i < times; i++) {
             for (Call call : Call.values()) {
                 for (int mount = 0; mount < mounts.size(); mount++) {
                     long begin = System.nanoTime();
                     call.run(mounts.get(mount));
-                    nanos[call.ordinal()][mount][i] = System.nanoTime() - begin;
+                    long end = System.nanoTime();
+                    nanos.get(call)[mount][i] = end - begin;
                     LockSupport.parkNanos(pause.toNanos());
                 }
             }
