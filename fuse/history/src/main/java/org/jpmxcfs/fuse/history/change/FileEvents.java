@@ -63,7 +63,7 @@ final class FileEvents {
                             form.get().eventOf(effect)));
         }
         SecretOwners.ofFile(file.path())
-                .map(owner -> object(owner, file, eventOf(owner, file)))
+                .map(owner -> object(owner, file, eventOfSecret(file)))
                 .ifPresent(objects::add);
         if (file.path().equals(SDN_RUNNING)
                 && file.effect() != Effect.REMOVED
@@ -74,7 +74,7 @@ final class FileEvents {
         return objects;
     }
 
-    private static Event eventOf(ObjectKey owner, ChangedFile secret) {
+    private static Event eventOfSecret(ChangedFile secret) {
         return secret.path().endsWith(".pw")
                 ? new Event.PasswordChanged(secret.effect())
                 : new Event.SecretChanged(SECRET, secret.effect());
