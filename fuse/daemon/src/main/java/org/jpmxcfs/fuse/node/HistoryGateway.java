@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.control.LinkRequests.Report;
 import org.jpmxcfs.fuse.control.LinkRequests.Role;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
+import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -77,8 +78,16 @@ final class HistoryGateway implements AutoCloseable {
         supervisor =
                 new HistorySupervisor(
                         changed -> HistoryChild.start(command(), begin, forChild, changed),
-                        isRunning -> isAlwaysNeeded() || demand.look(isRunning),
+                        isRunning -> hasWork(demand, isRunning),
                         HistorySupervisor.Times.USUAL);
+    }
+
+    private boolean hasWork(HistoryDemand demand, boolean isRunning) {
+        boolean hasWork = isAlwaysNeeded() || demand.look(isRunning);
+        if (!hasWork && !isRunning) {
+            Libc.trimHeap(); // the node is at rest
+        }
+        return hasWork;
     }
 
     private static Role role(NodeConfig config) {

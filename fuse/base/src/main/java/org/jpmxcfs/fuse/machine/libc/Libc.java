@@ -111,6 +111,8 @@ public final class Libc {
 
         int gettid();
 
+        int malloc_trim(long keptBytes);
+
         int getpid();
 
         int tgkill(int process, int thread, int signal);
@@ -290,6 +292,11 @@ public final class Libc {
         }
         FUNCTIONS.close(descriptor);
         return peer[0] > 0 ? OptionalInt.of(peer[0]) : OptionalInt.empty();
+    }
+
+    /** Returns freed native memory to the system, such as the 10 MiB of Java's compiler. */
+    public static void trimHeap() {
+        FUNCTIONS.malloc_trim(0);
     }
 
     /** The id of the calling thread, for {@link #awaitEnd}. */
