@@ -201,6 +201,7 @@ class ReleasedJsonIT {
         Files.createDirectories(other.getParent());
         Files.move(guest, other);
         Files.move(other, guest);
+        Files.writeString(guest, "cores: 8\n"); // a comparison shows the newest change
         Files.writeString(
                 node.mount("storage.cfg"),
                 "dir: local\n\tpath /var/lib/vz\n\tcontent images\n\tnodes node1,gone\n");
