@@ -180,8 +180,11 @@ final class ChangeGrouping {
         if (left == null || file.isUnchanged() || mayBeOneRequest) {
             return false;
         }
+        // Ansible's temporary file is hidden, and its name ends as that of its target.
+        boolean isHidden = file.path().startsWith(".", directoryOf(file.path()).length());
         boolean isTemporary =
-                change.createdPaths.contains(file.path()) && !FileStep.isRead(file.path());
+                change.createdPaths.contains(file.path())
+                        && (isHidden || !FileStep.isRead(file.path()));
         if (left == PathState.MOVED_AWAY) {
             return isTemporary; // its name is used again
         }
