@@ -110,25 +110,22 @@ public record TabPlan(
             Optional<ObjectFile> present =
                     ObjectFile.read(file.path(), tree.readIfFile(file.path()));
             for (ObjectChange edit : file.objects()) {
-                Optional<ConfigObject> object = present.flatMap(it -> it.find(edit.key()));
-                if (present.isEmpty()
-                        || (edit.effect() != Effect.CHANGED
-                                && object.isPresent() == (edit.effect() == Effect.ADDED))
-                        || !edit.settings().stream()
-                                .allMatch(
-                                        it ->
-                                                it.before()
-                                                        .equals(
-                                                                object.flatMap(
-                                                                        now ->
-                                                                                now.setting(
-                                                                                        it
-                                                                                                .name()))))) {
+                if (present.isEmpty() || !isAsBefore(edit, present.get().find(edit.key()))) {
                     return false;
                 }
             }
         }
         return true;
+    }
+
+    private static boolean isAsBefore(ObjectChange edit, Optional<ConfigObject> object) {
+        if (edit.effect() != Effect.CHANGED
+                && object.isPresent() == (edit.effect() == Effect.ADDED)) {
+            return false;
+        }
+        Map<String, String> values = object.map(ConfigObject::settings).orElse(Map.of());
+        return edit.settings().stream()
+                .allMatch(it -> it.before().equals(Optional.ofNullable(values.get(it.name()))));
     }
 
     /** By the sections of their firewalls. A destroyed guest has none: its id may be reused. */

@@ -262,28 +262,20 @@ public final class ReversibleRequests {
                     case POOL -> Optional.of(ofPool(part));
                     case GROUP -> Optional.of(ofEntry("/access/groups", "groupid", part));
                     case ROLE -> Optional.of(ofEntry("/access/roles", "roleid", part));
-                    // Their creation and removal involve secrets.
-                    case USER, TOKEN ->
-                            Optional.of(part)
-                                    .filter(it -> it.effect() == Effect.CHANGED)
-                                    .map(
-                                            it ->
-                                                    new ProxmoxRequest(
-                                                            SET,
-                                                            "/access/users/"
-                                                                    + (key.kind()
-                                                                                    == ObjectKind
-                                                                                            .TOKEN
-                                                                            ? name.replaceFirst(
-                                                                                    "!([^!]*)$",
-                                                                                    "/token/$1")
-                                                                            : name),
-                                                            values(it)));
+                    case USER -> editOfUser(name, part);
+                    case TOKEN -> editOfUser(name.replaceFirst("!([^!]*)$", "/token/$1"), part);
                     case DATACENTER -> Optional.of(ofOptions("/cluster/options", part));
                     case NODE -> Optional.of(ofOptions("/nodes/" + name + "/config", part));
                     default -> ofSection(part);
                 };
         return request.map(Call::new);
+    }
+
+    /** Only edits: the creation and removal of a user or token involve secrets. */
+    private static Optional<ProxmoxRequest> editOfUser(String route, ObjectChange part) {
+        return part.effect() == Effect.CHANGED
+                ? Optional.of(new ProxmoxRequest(SET, "/access/users/" + route, values(part)))
+                : Optional.empty();
     }
 
     private Optional<ProxmoxRequest> ofSection(ObjectChange part) {
