@@ -98,7 +98,11 @@ final class HistoryChild {
 
     /** Asks for a report without waiting, so that {@link #silenceNanos} shows a freeze. */
     void probe() {
-        report.refresh(new LinkRequests.AskReport(false, LogSetup.isDebug()), Duration.ZERO);
+        probe(Duration.ZERO);
+    }
+
+    private Optional<Report> probe(Duration wait) {
+        return report.refresh(new LinkRequests.AskReport(false, LogSetup.isDebug()), wait);
     }
 
     /** Asks for a report, and returns the newest one after {@code wait} at most. */
@@ -108,7 +112,7 @@ final class HistoryChild {
 
     /** Whether it has nothing to finish, and nothing that {@code health} would warn of. */
     boolean isIdle(Duration wait) {
-        return report.refresh(new LinkRequests.AskReport(false, LogSetup.isDebug()), wait)
+        return probe(wait)
                         .filter(now -> now.viewTrouble().isEmpty() && now.tabTrouble().isEmpty())
                         .filter(now -> now.mail() == null || now.mail().trouble().isEmpty())
                         .isPresent()
