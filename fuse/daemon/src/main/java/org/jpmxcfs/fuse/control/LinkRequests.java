@@ -15,7 +15,7 @@ import org.jpmxcfs.materializer.views.LogLine;
  * They are a format: after an upgrade, a running daemon starts the new version of that process.
  */
 public final class LinkRequests {
-    /** Of the History tab's package. The history process runs it; the daemon stands in for it. */
+    /** The script of the History tab's package. It exists only if the package is installed. */
     public static final Path TAB_SCRIPT = Path.of("/usr/share/jpmxcfs-proxmox-ui/watch.pl");
 
     private LinkRequests() {}

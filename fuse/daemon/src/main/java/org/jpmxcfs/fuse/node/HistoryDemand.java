@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class HistoryDemand {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryDemand.class);
 
-    /** Locks and the status of HA: hours of an idle cluster, which the view reads in a second. */
+    /** Entries of locks and HA status that the view may lag behind: hours of an idle cluster. */
     static final long BACKLOG_MAX = 100_000;
 
     /** Longer than the pause between two looks. */
