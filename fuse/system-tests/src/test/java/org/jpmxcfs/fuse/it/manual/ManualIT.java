@@ -97,7 +97,7 @@ class ManualIT {
         Until.holds(
                 command,
                 () -> {
-                    run.set(machines.type(example.machine(), command));
+                    run.set(withoutProgress(machines.type(example.machine(), command)));
                     return isAsShown(run.get(), example, likeness)
                             || !LOOKING.matcher(command).matches()
                             || System.nanoTime() - deadline > 0;
@@ -107,6 +107,11 @@ class ManualIT {
             token = Matcher.quoteReplacement(invitation.group());
         }
         return run.get();
+    }
+
+    /** On a busy machine, a command that waits for the history says so every ten seconds. */
+    private static CommandRun withoutProgress(CommandRun run) {
+        return new CommandRun(run.status(), run.out().replaceAll("(?m)^waiting: .*\n", ""), "");
     }
 
     /** A command that fails says why, so its exit status counts only if the page shows nothing. */
