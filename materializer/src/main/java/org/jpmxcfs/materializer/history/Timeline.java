@@ -3,6 +3,8 @@ package org.jpmxcfs.materializer.history;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -129,11 +131,20 @@ public final class Timeline implements AutoCloseable {
         long found = times.find(timeMillis, future, lastIndex);
         if (found <= baseIndex) {
             throw new UserException(
-                    "the journal holds no entry that old: give "
-                            + baseIndex
-                            + " in place of the time for its oldest state");
+                    "%s: give a later time, or %d for its oldest state"
+                            .formatted(describeBeginning(), baseIndex));
         }
         return found;
+    }
+
+    private String describeBeginning() throws IOException {
+        if (lastIndex == baseIndex) {
+            return "the history is empty";
+        }
+        try (JournalReader reader = entries()) {
+            Instant first = Instant.ofEpochMilli(reader.next().timeMillis());
+            return "the history begins at %tF %<tT".formatted(first.atZone(ZoneId.systemDefault()));
+        }
     }
 
     /** The state as of one entry, in memory. The replayer can continue from there. */

@@ -536,12 +536,24 @@ class HistoryCommandTest {
     }
 
     @Test
+    void shouldSuggestPathsThatEndWithAnUnknownOne() {
+        String end = "a/qemu-server";
+
+        for (String command : List.of("history", "blame", "diff", "show --at=now")) {
+            String refusal = run((command + " " + end).split(" ")).err();
+
+            assertTrue(refusal.endsWith("the whole path: nodes/" + end + "\n"), command + refusal);
+        }
+    }
+
+    @Test
     void shouldRefuseWhatCanNotBeHad() {
         assertEquals(
                 "jpmxcfs: entry 99 is outside the retained history (0 to 13)\n",
                 run("show", ON_A, "--at=99").err());
         String tooOld = run("diff", ON_A, "--from=2020-01-01").err();
-        assertTrue(tooOld.contains("no entry that old: give 0 in place of the time"), tooOld);
+        assertTrue(
+                tooOld.matches(".*begins at [\\d: -]{19}: give a later time, or 0 .*\n"), tooOld);
         assertEquals(0, run("diff", ON_A, "--from=0").status());
         assertTrue(run("history", "nothing").err().contains("nothing in the journal ever"));
         assertTrue(run("history", "/nothing").err().contains("is not below a mount"));

@@ -84,7 +84,11 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
     private Settings read(HistoryReader history, TreePath path) throws IOException {
         OptionalLong index = history.indexAt(Optional.ofNullable(at));
         Subject subject = history.view().guests().guestOrPath(word, path.name(), index);
-        return new Settings(subject, history.blame(subject, index));
+        List<Blame> all = history.blame(subject, index);
+        if (all.isEmpty()) {
+            history.suggestLongerPaths(subject);
+        }
+        return new Settings(subject, all);
     }
 
     private void print(List<Blame> all, Subject subject) {

@@ -219,6 +219,7 @@ public final class UndoCommand extends PrintingCommand {
         String given = Printable.line(word.orElseThrow());
         Optional<ChangeHead> newest = print(history, subject);
         if (newest.isEmpty()) {
+            history.suggestLongerPaths(subject);
             throw misuse(
                     "'%s' is no change, guest or file; 'jpmxcfs history' lists the changes"
                             .formatted(given));

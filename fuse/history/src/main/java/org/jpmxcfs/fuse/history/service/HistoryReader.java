@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
@@ -43,6 +45,8 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * are opened when a question first needs them. One thread.
  */
 public final class HistoryReader implements AutoCloseable {
+    private static final int SUGGESTIONS_MAX = 5;
+
     private final HistoryService service;
     private final ProgressListener progress;
     private HistoryView view; // null until it is needed
@@ -102,6 +106,24 @@ public final class HistoryReader implements AutoCloseable {
                 : new Subject.OfPath(path);
     }
 
+    /** Fails with a suggestion if nothing has changed a path, and longer paths end with it. */
+    public void suggestLongerPaths(Subject subject) throws IOException {
+        String path = subject.path();
+        if (path.isEmpty() || readSteps(steps -> steps.knows(path))) {
+            return;
+        }
+        List<String> longer = view().pathsEndingWith(path, SUGGESTIONS_MAX);
+        if (!longer.isEmpty()) {
+            throw new UserException(
+                    "%s is not at the top of the tree; give the whole path: %s"
+                            .formatted(
+                                    Printable.path(path),
+                                    longer.stream()
+                                            .map(Printable::path)
+                                            .collect(Collectors.joining(", "))));
+        }
+    }
+
     // --- changes and blame ----------------------------------------------------------------------
 
     /** The newest changes, oldest first. */
@@ -159,7 +181,8 @@ public final class HistoryReader implements AutoCloseable {
 
     /** A guest's configuration, a file or a directory after an entry; fails if it was not there. */
     public PastFile fileAt(Subject subject, long index) throws IOException {
-        return readPast(
+        return readAbout(
+                subject,
                 past -> {
                     PathVersion version = subject.at(past, index, progress);
                     if (!version.isDirectory()) {
@@ -198,7 +221,8 @@ public final class HistoryReader implements AutoCloseable {
                             .formatted(first, last));
         }
         if (!(subject instanceof Subject.OfGuest guest)) {
-            return readPast(
+            return readAbout(
+                    subject,
                     past ->
                             Comparison.of(
                                     past,
@@ -247,10 +271,21 @@ public final class HistoryReader implements AutoCloseable {
             String path, long index, RestorationTarget target, boolean isExact) throws IOException {
         // The view is opened only if a guest is to be overwritten.
         GuestLives lives = (id, entry) -> view().guests().isSame(id, entry);
-        return readApart(
-                past ->
-                        RestorationPlan.of(
-                                past, path, Moment.after(index), target, isExact, lives, progress));
+        try {
+            return readApart(
+                    past ->
+                            RestorationPlan.of(
+                                    past,
+                                    path,
+                                    Moment.after(index),
+                                    target,
+                                    isExact,
+                                    lives,
+                                    progress));
+        } catch (UserException failed) {
+            suggestLongerPaths(new Subject.OfPath(path));
+            throw failed;
+        }
     }
 
     // --- the two sources ------------------------------------------------------------------------
@@ -280,6 +315,16 @@ public final class HistoryReader implements AutoCloseable {
             ownPast = OpenPast.of(service.data());
         }
         return query.of(ownPast);
+    }
+
+    /** As {@link #readPast}, for a query that fails if its subject does not exist. */
+    private <T> T readAbout(Subject subject, OpenPast.Query<T> query) throws IOException {
+        try {
+            return readPast(query);
+        } catch (UserException failed) {
+            suggestLongerPaths(subject);
+            throw failed;
+        }
     }
 
     /** As {@link #readPast}, for a query that may wait for Proxmox or for the view. */

@@ -331,6 +331,17 @@ public final class HistoryView implements AutoCloseable {
         return new Coverage(database);
     }
 
+    /** Paths of past or present files that end with a shorter one, such as a file's name. */
+    public List<String> pathsEndingWith(String path, int countMax) throws IOException {
+        return database.list(
+                """
+                SELECT path FROM (SELECT path FROM paths UNION SELECT path FROM objects)
+                WHERE substr(path, -length(?1)) = ?1 ORDER BY path LIMIT ?2""",
+                row -> row.text(1),
+                "/" + path,
+                countMax);
+    }
+
     public GuestFinder guests() {
         return new GuestFinder(database);
     }

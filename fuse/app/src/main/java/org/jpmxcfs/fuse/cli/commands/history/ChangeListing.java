@@ -188,6 +188,7 @@ public record ChangeListing(
     public void requireKnown(Subject subject) throws IOException {
         boolean isNamedPath = subject instanceof Subject.OfPath && !subject.path().isEmpty();
         if (isNamedPath && !history.readSteps(steps -> steps.knows(subject.path()))) {
+            history.suggestLongerPaths(subject);
             throw new UserException(
                     "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history'"
                             .formatted(Printable.path(subject.path())));
