@@ -26,14 +26,16 @@ record MailSource(
         implements DailyMail.Source {
 
     DailyMail mailAt(LocalTime time) {
+        Clock clock = Clock.system(ZoneId.systemDefault());
+        MailLedger inFile = new MailLedger.InFile(history.data().dailyMail());
+        MailLedger inTree =
+                new MailLedger.InTree(
+                        new SequencedFiles(tree, daemon::submit).patiently(LockSupport::parkNanos));
         MailLedger ledger =
                 settings.role() == Role.OBSERVER
-                        ? new MailLedger.InFile(history.data().dailyMail())
-                        : new MailLedger.InTree(
-                                new SequencedFiles(tree, daemon::submit)
-                                        .patiently(LockSupport::parkNanos));
-        return new DailyMail(
-                time, Clock.system(ZoneId.systemDefault()), this, ledger, Sendmail.OF_SYSTEM);
+                        ? new MailLedger.Continued(inFile, inTree, clock)
+                        : new MailLedger.Continued(inTree, inFile, clock);
+        return new DailyMail(time, clock, this, ledger, Sendmail.OF_SYSTEM);
     }
 
     @Override

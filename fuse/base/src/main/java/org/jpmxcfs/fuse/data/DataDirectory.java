@@ -45,6 +45,11 @@ public record DataDirectory(Path path) {
                 base());
     }
 
+    /** What follows a switch between observer and service. The journal is last. */
+    List<Path> historyFiles() {
+        return List.of(base(), syslogPosition(), dailyMail(), journal());
+    }
+
     Path node() {
         return path.resolve("node.json");
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
@@ -71,7 +70,7 @@ public final class MovedHistory {
      */
     private static void move(DataDirectory from, DataDirectory to) throws IOException {
         boolean isThere = Files.exists(to.journal());
-        for (Path file : List.of(from.base(), from.syslogPosition(), from.journal())) {
+        for (Path file : from.historyFiles()) {
             if (Files.exists(file) && !isThere) {
                 moveOrCopy(file, to.path().resolve(file.getFileName()));
             }

@@ -26,6 +26,7 @@ class MovedHistoryTest {
         Files.writeString(from.journal().resolve("segment"), "x");
         Files.writeString(from.base(), "base");
         Files.writeString(from.syslogPosition(), "5");
+        Files.writeString(from.dailyMail(), "{}");
     }
 
     @Test
@@ -42,6 +43,7 @@ class MovedHistoryTest {
             assertEquals("x", Files.readString(to.journal().resolve("segment")));
             assertEquals("base", Files.readString(to.base()));
             assertEquals("5", Files.readString(to.syslogPosition())); // nothing is reported twice
+            assertEquals("{}", Files.readString(to.dailyMail()));
             try (var left = Files.list(from.path())) {
                 assertEquals(0, left.count());
             }

@@ -137,7 +137,7 @@ final class Digest {
             lines.addAll(changeLines);
             addRest(lines, lineCount);
             lines.add(
-                    "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo NUMBER' %stakes a change back."
+                    "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo NAME' %stakes a change back."
                             .formatted(
                                     Printable.line(node),
                                     isWitness ? "on a node of Proxmox " : ""));

@@ -3,8 +3,11 @@ package org.jpmxcfs.fuse.history.mail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.ClusterLock;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -61,6 +64,27 @@ public sealed interface MailLedger {
                                 work.run(new InTree(locked));
                                 return true;
                             });
+        }
+    }
+
+    /** A ledger that continues the one from before a switch between observer and service. */
+    record Continued(MailLedger own, MailLedger former, InstantSource clock) implements MailLedger {
+        @Override
+        public Optional<Reported> read() throws IOException {
+            // Nothing overwrites the former record, so one of a clock that was ahead would stay.
+            Optional<Reported> last = former.read().filter(it -> it.dueMillis() <= clock.millis());
+            return Stream.concat(own.read().stream(), last.stream())
+                    .max(Comparator.comparingLong(Reported::dueMillis));
+        }
+
+        @Override
+        public void write(Reported reported) throws IOException {
+            own.write(reported);
+        }
+
+        @Override
+        public void exclusively(Work work) throws IOException {
+            own.exclusively(locked -> work.run(new Continued(locked, former, clock)));
         }
     }
 

@@ -72,6 +72,23 @@ class DailyMailTest {
     }
 
     @Test
+    void shouldNotRepeatAMailAfterASwitchBetweenObserverAndService() throws IOException {
+        Clock later = Clock.fixed(firstDue.plus(Duration.ofDays(2)), ZoneOffset.UTC);
+        MailLedger inTree = ledger;
+        MailLedger inFile = new MailLedger.InFile(data.dailyMail());
+        write("user.cfg", "pool:lost::999::\n");
+
+        for (int day = 0; day < 2; day++) {
+            ledger = new MailLedger.Continued(inFile, inTree, later);
+            lookOnDay(day);
+            ledger = new MailLedger.Continued(inTree, inFile, later);
+            lookOnDay(day);
+        }
+
+        assertEquals(1, mails().size(), mails()::toString);
+    }
+
+    @Test
     void shouldReportAGapThatLeftNoDifference() throws IOException {
         try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
             story.at(firstDue.minus(Duration.ofDays(2))).save("notes.txt", "a\n");
@@ -101,7 +118,7 @@ class DailyMailTest {
 
         lookOnDay(0);
 
-        assertTrue(mails().get(0).contains("undo NUMBER' on a node of Proxmox"), mails()::toString);
+        assertTrue(mails().get(0).contains("undo NAME' on a node of Proxmox"), mails()::toString);
     }
 
     @Test
