@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -60,6 +61,41 @@ class NodeSwitchIT {
         assertTrue(advice.contains("stop it with 'systemctl stop jpmxcfs pve-ha-lrm'"), advice);
         assertTrue(warning.contains("HA resets a node"), warning);
         assertTrue(warning.contains("with 'systemctl start jpmxcfs pve-ha-lrm'"), warning);
+    }
+
+    @Test
+    void shouldKeepTheObserverOfASwitchThatAPowerFailureHasEnded() {
+        // given a switch that ended after it had disabled the observer
+        system.sh(
+                """
+                echo 'JPMXCFS_OBSERVE_OPTIONS=--history=90d' >>/etc/default/jpmxcfs
+                systemctl enable jpmxcfs-observe
+                echo 3 >/run/calls-left
+                ! PATH=/opt/killing:$PATH jpmxcfs service install
+                ! systemctl is-enabled jpmxcfs-observe && ! systemctl is-enabled jpmxcfs
+                """);
+        // and what a boot does
+        system.sh("rm /run/jpmxcfs/handover && systemctl start pve-cluster pve-ha-lrm");
+
+        String plan = system.sh("jpmxcfs service install --dry-run");
+
+        assertTrue(plan.contains("install jpmxcfs.service with --history=90d"), plan);
+        assertFalse(plan.contains("former observer"), plan);
+    }
+
+    @Test
+    void shouldNameTheFailureOfASwitchAlsoIfHaDoesNotStartAgain() {
+        system.sh(
+                """
+                printf '[Service]\\nExecStartPre=false\\n' >>/usr/lib/systemd/system/pve-ha-lrm.service
+                systemctl daemon-reload
+                """);
+
+        String failure = system.sh("! jpmxcfs service install --with=--group=none 2>&1");
+
+        assertTrue(
+                failure.matches("(?s).*no such group.*serves /etc/pve again; .*pve-ha-lrm.*"),
+                failure);
     }
 
     private void adviseAnObserver() {
@@ -127,7 +163,7 @@ class NodeSwitchIT {
         }
         system.sh("touch /run/jpmxcfs/handover"); // left by a switch that was killed
         String plan = system.sh("jpmxcfs service install --dry-run");
-        assertTrue(plan.startsWith("these steps hand nothing over"), plan);
+        assertTrue(plan.startsWith("planned steps (no daemon is replaced)"), plan);
         system.sh("rm /run/jpmxcfs/handover && jpmxcfs node separate --yes");
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Step;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
@@ -74,16 +75,19 @@ final class HaPause {
 
     /** Starts the units again, and ends the handover. */
     void end() throws IOException {
-        for (String unit : paused) {
-            systemctl.require("start", unit);
-        }
-        Files.deleteIfExists(RECORD);
+        startAll("start");
     }
 
     /** Ends a handover whose {@link #stop()} has failed; each unit starts once it has stopped. */
     void cancel() throws IOException {
-        for (String unit : paused) {
-            systemctl.require("start", "--no-block", unit);
+        startAll("start", "--no-block");
+    }
+
+    /** One call for all units, so that a failure of one keeps no other from starting. */
+    private void startAll(String... command) throws IOException {
+        if (!paused.isEmpty()) {
+            systemctl.require(
+                    Stream.concat(Stream.of(command), paused.stream()).toArray(String[]::new));
         }
         Files.deleteIfExists(RECORD);
     }

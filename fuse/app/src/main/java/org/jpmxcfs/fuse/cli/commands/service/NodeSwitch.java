@@ -114,7 +114,10 @@ public final class NodeSwitch implements AutoCloseable {
             throw new UserException(
                     "a pmxcfs that systemd has not started serves this node: stop it with 'killall pmxcfs', run 'systemctl start pve-cluster', and then this again");
         }
-        boolean isObserved = observer.isEnabled() || (isUnfinished() && observer.hasOptions());
+        boolean isObserved =
+                observer.isEnabled()
+                        || ((isUnfinished() || steps.isObserverBeingReplaced())
+                                && observer.hasOptions());
         String options = serviceOptions(given, isObserved);
         boolean isHandover =
                 server == Server.PMXCFS || (isUnfinished() && server != Server.JPMXCFS_BY_HAND);
@@ -127,7 +130,7 @@ public final class NodeSwitch implements AutoCloseable {
             plan.add(steps.stopPmxcfs());
         }
         if (isObserved && observer.file().isPresent()) {
-            plan.add(steps.disableObserver());
+            plan.add(steps.replaceObserver());
         }
         plan.add(steps.enableService());
         if (diverts) {
@@ -323,7 +326,7 @@ public final class NodeSwitch implements AutoCloseable {
 
     /** Stops the observer, and removes its unit and its options. */
     public void uninstallObserver() throws IOException {
-        steps.disableObserver().action().run();
+        steps.disableObserver();
         observer.removeOptions();
         observer.delete();
         systemctl.reload();

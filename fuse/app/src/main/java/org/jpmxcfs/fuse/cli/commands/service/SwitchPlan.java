@@ -45,7 +45,7 @@ public record SwitchPlan(Optional<Handover> handover, List<Step> steps, List<Str
 
     /** One line that says what the steps achieve. */
     public String title() {
-        return handover.map(Handover::title).orElse("these steps hand nothing over:");
+        return handover.map(Handover::title).orElse("planned steps (no daemon is replaced):");
     }
 
     /** The steps in words, in their order. */
@@ -82,29 +82,32 @@ public record SwitchPlan(Optional<Handover> handover, List<Step> steps, List<Str
         try {
             run(handover.steps, progress);
         } catch (IOException | RuntimeException failed) {
-            rollBack(handover, failed, progress);
-            handover.ha.end();
-            throw new UserException(
-                    "%s; %s serves /etc/pve again".formatted(reason(failed), handover.from),
-                    failed);
+            throw new UserException(reason(failed) + "; " + rollBack(handover, progress), failed);
         }
         handover.ha.units().forEach(unit -> progress.accept("start " + unit));
         handover.ha.end();
     }
 
-    /** If this leaves the node without /etc/pve, HA stays stopped: it would reset the node. */
-    private static void rollBack(Handover handover, Exception cause, Consumer<String> progress)
-            throws IOException {
+    /**
+     * Returns the result in words. If the node is left without /etc/pve, HA stays stopped: it would
+     * reset the node.
+     */
+    private static String rollBack(Handover handover, Consumer<String> progress) {
+        String result = handover.from + " serves /etc/pve again";
         try {
             run(handover.rollback, text -> progress.accept("going back: " + text));
-        } catch (IOException failed) {
+        } catch (IOException | RuntimeException failed) {
+            result =
+                    "going back failed, too: %s; remove the cause, and run this again"
+                            .formatted(reason(failed));
+        }
+        try {
             if (MountState.read() != MountState.ABSENT) {
                 handover.ha.end();
             }
-            throw new UserException(
-                    "%s; going back failed, too: %s; remove the cause, and run this again"
-                            .formatted(reason(cause), reason(failed)),
-                    failed);
+            return result;
+        } catch (IOException failed) {
+            return result + "; " + reason(failed);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cli.commands.service;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import org.jpmxcfs.fuse.machine.systemd.Diversion;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
+import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.UserException;
@@ -33,9 +35,13 @@ final class SwitchSteps {
     private final ServiceUnit observer;
     private final Consumer<String> notices;
 
+    // The units conflict, so both must never be enabled. This file outlasts a boot between them.
+    private final Path observerRecord;
+
     SwitchSteps(Path root, Consumer<String> notices) {
         this.root = root;
         this.notices = notices;
+        observerRecord = root.resolve("var/lib/jpmxcfs/replacing-observer");
         systemctl = new Systemctl(root);
         service = new ServiceUnit(root, ServiceUnit.NAME);
         observer = new ServiceUnit(root, ServiceUnit.OBSERVER);
@@ -62,6 +68,7 @@ final class SwitchSteps {
                 "enable %s, also under the name %s".formatted(ServiceUnit.NAME, ServiceUnit.ALIAS),
                 () -> {
                     systemctl.enable(ServiceUnit.NAME);
+                    Files.deleteIfExists(observerRecord);
                     new BareDirectory(root).protect();
                 });
     }
@@ -167,13 +174,24 @@ final class SwitchSteps {
                 () -> start(ServiceUnit.ALIAS, before, () -> true));
     }
 
-    Step disableObserver() {
+    Step replaceObserver() {
         return new Step(
                 "stop and disable the observer; jpmxcfs continues its history",
                 () -> {
-                    systemctl.stop(ServiceUnit.OBSERVER);
-                    systemctl.require("disable", ServiceUnit.OBSERVER);
+                    Files.createDirectories(observerRecord.getParent());
+                    DurableFiles.replace(observerRecord, new byte[0]);
+                    disableObserver();
                 });
+    }
+
+    /** Whether a switch has disabled the observer, and has not enabled the service yet. */
+    boolean isObserverBeingReplaced() {
+        return Files.exists(observerRecord);
+    }
+
+    void disableObserver() throws IOException {
+        systemctl.stop(ServiceUnit.OBSERVER);
+        systemctl.require("disable", ServiceUnit.OBSERVER);
     }
 
     /** Stores the options early, so that a repeated command finds them. */
