@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jpmxcfs.fuse.author.Processes;
@@ -43,7 +44,7 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         usageHelpAutoWidth = true,
         footerHeading = "%nExamples:%n",
-        footer = {"  jpmxcfs observe --install", "  jpmxcfs history", "  jpmxcfs undo 4711"})
+        footer = {"  jpmxcfs observe --install", "  jpmxcfs history", "  jpmxcfs undo kqzmtwbr"})
 public final class Main implements CommandHost.Program {
     /** Runs one command and exits: 0 when done, 1 when it failed, 2 when it was used wrongly. */
     public static void main(String[] args) throws IOException {
@@ -55,11 +56,20 @@ public final class Main implements CommandHost.Program {
         }
         PrintWriter out = writer(FileDescriptor.out);
         PrintWriter err = writer(FileDescriptor.err);
-        String[] words = withoutHelpCommand(args);
-        int status = commandLine(out, err, words).execute(words);
+        int status = run(out, err, args);
         out.flush();
         err.flush();
         System.exit(status);
+    }
+
+    private static int run(PrintWriter out, PrintWriter err, String[] args) {
+        // The package lets a new version parse the command line of a unit before it restarts that.
+        if (args.length > 0 && args[0].equals("--parse-only")) {
+            String[] words = Arrays.copyOfRange(args, 1, args.length);
+            return commandLine(out, err, words).setExecutionStrategy(parsed -> 0).execute(words);
+        }
+        String[] words = withoutHelpCommand(args);
+        return commandLine(out, err, words).execute(words);
     }
 
     /** Turns {@code help mount} into {@code mount --help}. */

@@ -57,6 +57,7 @@ class SystemdIT {
         watchAndBackUp();
         serveAsAMember();
         upgradeUnderAReader();
+        failAnUpgradeThatCannotStart();
         refuseWithoutEnd();
         removeAndReinstall();
         purge();
@@ -152,6 +153,27 @@ class SystemdIT {
         install("newer.deb");
         assertEquals(after, mainProcess());
         run("rm", "/usr/sbin/policy-rc.d").requireSuccess();
+    }
+
+    private void failAnUpgradeThatCannotStart() {
+        String before = mainProcess();
+        write("/etc/default/jpmxcfs", "JPMXCFS_OPTIONS=--web --histroy=90d");
+
+        CommandRun refused = run("dpkg", "--install", "/shared/newer.deb");
+
+        assertEquals(1, refused.status(), refused::toString);
+        assertTrue(refused.err().matches("(?s).*keeps running.*--histroy.*"), refused::toString);
+        assertEquals(before, mainProcess());
+
+        write("/etc/default/jpmxcfs", "JPMXCFS_OPTIONS=--group=nobody-has-this");
+
+        CommandRun failed = run("dpkg", "--configure", "--pending");
+
+        assertEquals(1, failed.status(), failed::toString);
+        assertTrue(failed.err().contains("so /etc/pve is away"), failed::toString);
+        write("/etc/default/jpmxcfs", "JPMXCFS_OPTIONS=");
+        system.sh("systemctl restart jpmxcfs && dpkg --configure --pending");
+        assertEquals("agreed\n", run("cat", "/etc/pve/probe").out());
     }
 
     private void refuseWithoutEnd() {
