@@ -51,14 +51,25 @@ public final class MountPoints {
             return false;
         }
         if (isAnswering(mountPoint)) {
-            throw new UserException(
-                    Files.exists(mountPoint.resolve(STATUS_FILE))
-                            ? "%s: jpmxcfs is mounted here already; mount elsewhere, or first stop it with %s"
-                                    .formatted(mountPoint, stopCommand.apply(mountPoint))
-                            : "%s: something else is mounted here already; stop its daemon, or mount elsewhere"
-                                    .formatted(mountPoint));
+            throw new UserException(mountPoint + ": " + describeOccupant(mountPoint, stopCommand));
         }
         return true;
+    }
+
+    private static String describeOccupant(Path mountPoint, Function<Path, String> stopCommand) {
+        if (Files.exists(mountPoint.resolve(STATUS_FILE))) {
+            return "jpmxcfs is mounted here already; mount elsewhere, or first stop it with "
+                    + stopCommand.apply(mountPoint);
+        }
+        return isPmxcfsAt(mountPoint)
+                ? "pmxcfs serves this node; record its changes with 'jpmxcfs observe --install', which also takes options such as --web, or replace it with 'jpmxcfs service install'"
+                : "something else is mounted here already; stop its daemon, or mount elsewhere";
+    }
+
+    /** Whether pmxcfs answers here: its mount has the same special files, but for our status. */
+    public static boolean isPmxcfsAt(Path point) {
+        return Files.exists(point.resolve(".version"))
+                && Files.notExists(point.resolve(STATUS_FILE));
     }
 
     /** Requires that a mount point is a directory, or can be created. */

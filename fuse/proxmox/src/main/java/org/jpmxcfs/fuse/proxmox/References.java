@@ -8,9 +8,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -450,22 +452,29 @@ public final class References {
         for (String path : files()) {
             List<String> removed = new ArrayList<>();
             List<String> lines = new ArrayList<>();
+            Set<String> changes = new TreeSet<>();
             for (Section section : read(path, tree.read(path)).sections()) {
                 Optional<Section> next = change(path, section, change);
                 if (!isKept.test(path, section) && !next.equals(Optional.of(section))) {
                     if (next.isEmpty()) {
                         removed.add(section.id());
                     }
+                    names(path, section)
+                            .forEach(name -> words(name, change).ifPresent(changes::add));
                     if (!TreePaths.isSecret(path)) {
                         lines.addAll(difference(section, next));
                     }
                 }
             }
+            if (changes.isEmpty()) { // a pattern has matched
+                changes.add("references are updated");
+            }
             lines.add(
                     0,
-                    removed.isEmpty()
-                            ? "changed where it names these nodes or their guests"
-                            : "without " + Printable.line(String.join(", ", removed)));
+                    Printable.line(
+                            removed.isEmpty()
+                                    ? String.join(", ", changes)
+                                    : "without " + String.join(", ", removed)));
             FileEdit edit =
                     new FileEdit(path, lines, present -> change(path, present, change, isKept));
             if (edit.isNeeded(tree)) {
@@ -473,6 +482,16 @@ public final class References {
             }
         }
         return edits;
+    }
+
+    /** What a change does to a name, such as "without guest 101"; empty if it stays. */
+    private static Optional<String> words(Named name, Change change) {
+        String thing = name.target().name().toLowerCase(Locale.ROOT) + " " + name.name();
+        Optional<String> next = change.of(name.target(), name.name());
+        return next.isEmpty()
+                ? Optional.of("without " + thing)
+                : next.filter(other -> !other.equals(name.name()))
+                        .map(other -> thing + " becomes " + other);
     }
 
     /** The lines that go and come, below the header of their section. */

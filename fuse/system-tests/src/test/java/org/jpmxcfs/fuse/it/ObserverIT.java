@@ -382,7 +382,7 @@ class ObserverIT {
                     return run(launcher("history", "--steps")).out().contains("storage.cfg");
                 });
         String log = Files.readString(root.resolve("observer.log"));
-        assertFalse(log.contains("nothing is recorded"), log);
+        assertFalse(log.contains("recording is paused"), log);
     }
 
     @Test
@@ -398,8 +398,7 @@ class ObserverIT {
 
         // then
         Until.holds(
-                "in trouble",
-                () -> run(launcher("health")).out().contains("below 128 MB nothing is recorded"));
+                "in trouble", () -> run(launcher("health")).out().contains("recording is paused"));
 
         // when
         run("mount", "-o", "remount,size=4g", "/var/lib/jpmxcfs").requireSuccess();

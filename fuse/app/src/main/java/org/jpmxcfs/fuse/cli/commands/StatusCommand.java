@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -102,7 +103,7 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
         if (mounts.live().isEmpty()
                 && mounts.silent().isEmpty()
                 && (LiveMount.isLeftToPmxcfs()
-                        || LiveMount.isPmxcfsAt(NodeConfig.Mount.POINT_OF_SYSTEM))) {
+                        || MountPoints.isPmxcfsAt(NodeConfig.Mount.POINT_OF_SYSTEM))) {
             throw new UserException(LiveMount.observerAdvice());
         }
         if (mounts.live().isEmpty() && mounts.silent().isEmpty() && mounts.dead().isEmpty()) {

@@ -77,6 +77,11 @@ public final class DataDirOption {
     public static DataDirectory requireJournal(DataDirectory data) throws UserException {
         requireAllowed(data.journal());
         if (data.equals(DataDirectory.OF_SYSTEM) && Files.notExists(data.journal())) {
+            if (LiveMount.isSystemObserved()) {
+                throw new UserException(
+                        "%s belongs to pmxcfs; the observer's history is in %s"
+                                .formatted(data, DataDirectory.OBSERVED));
+            }
             throw new UserException(
                     "nothing is recorded in %s yet; start with %s, or name another --data-dir"
                             .formatted(

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.DaemonWait;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -98,12 +99,6 @@ public record LiveMount(Path point, NodeStatus status) {
                 && Files.notExists(DataDirectory.OF_SYSTEM.journal());
     }
 
-    /** Whether pmxcfs answers here: its mount has the same special files, but for our status. */
-    public static boolean isPmxcfsAt(Path point) {
-        return Files.exists(point.resolve(".version"))
-                && Files.notExists(point.resolve(MountPoints.STATUS_FILE));
-    }
-
     /** Whether the system's mount belongs to pmxcfs, so that our daemon there is an observer. */
     public static boolean isLeftToPmxcfs() {
         return DataDirLock.isTakenByPmxcfs(DataDirectory.OF_SYSTEM)
@@ -122,7 +117,10 @@ public record LiveMount(Path point, NodeStatus status) {
     }
 
     private static String observerStart() {
-        return "the observer is not running; start it with " + DaemonCommands.ofObserver().start();
+        return new Systemctl(Path.of("/")).isStarting(ServiceUnit.OBSERVER)
+                ? "the observer is starting; try again in some seconds"
+                : "the observer is not running; start it with "
+                        + DaemonCommands.ofObserver().start();
     }
 
     /** The only live mount of these, apart from past states. */
@@ -272,7 +270,7 @@ public record LiveMount(Path point, NodeStatus status) {
                 && isLeftToPmxcfs()) {
             return new UserException(point + ": " + observerAdvice(), cause);
         }
-        if (cause instanceof NoSuchFileException && isPmxcfsAt(point)) {
+        if (cause instanceof NoSuchFileException && MountPoints.isPmxcfsAt(point)) {
             return new UserException(point + ": " + observerStart(), cause);
         }
         if (cause instanceof NoSuchFileException) {

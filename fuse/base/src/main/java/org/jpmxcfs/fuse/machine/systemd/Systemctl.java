@@ -30,6 +30,16 @@ public record Systemctl(Path root) {
                         .contains(run("show", "--property=ActiveState", "--value", unit).text());
     }
 
+    /** Whether the program of a unit has begun, and is not ready yet; false if that is unknown. */
+    public boolean isStarting(String unit) {
+        try {
+            return isRunning()
+                    && run("show", "--property=SubState", "--value", unit).text().equals("start");
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
     /** Runs one command; it gets 120 s, a start as long as the units allow, and a stop an hour. */
     public ProgramRun run(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("systemctl"));

@@ -223,8 +223,8 @@ public final class ObservedNode implements Ordering, Sequencer {
         if (free < FREE_BYTES_MIN) {
             observed.miss("changed while the disk was full");
             throw new IOException(
-                    "only %d MB of the disk are free, and below %d MB nothing is recorded"
-                            .formatted(free >> 20, FREE_BYTES_MIN >> 20));
+                    "recording is paused: less than %d MB of the disk are free; free some space"
+                            .formatted(FREE_BYTES_MIN >> 20));
         }
         observed.follow();
     }

@@ -440,7 +440,7 @@ class ConfigCheckTest {
 
         assertEquals(
                 """
-                jobs.cfg: changed where it names these nodes or their guests
+                jobs.cfg: without guest 200
                 jobs.cfg:     vzdump: daily
                 jobs.cfg:   -     vmid 100,200
                 jobs.cfg:   +     vmid 100
