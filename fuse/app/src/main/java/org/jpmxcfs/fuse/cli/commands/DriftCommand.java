@@ -70,10 +70,11 @@ public final class DriftCommand extends PrintingCommand {
         try (OpenPast past = OpenPast.of(DataDirOption.requireJournal(mount.data()));
                 ProgressLine progress = reading()) {
             for (FileDifference file : drift.files()) {
-                // No change of the tree is the cause of an edit in the directory.
+                // No change of the tree is the cause of an edit in the directory. Released
+                // scripts read one all the same.
                 boolean isOfDirectory = merge.sideOf(file).equals(Optional.of(Side.DIRECTORY));
                 deviations.add(
-                        isOfDirectory
+                        isOfDirectory && !json.isWanted()
                                 ? new Deviation(file, null, null)
                                 : Deviation.of(file, past, progress));
             }
