@@ -31,6 +31,9 @@ public record FirewallLine(String content, String comment) {
     private static final Pattern SINGLE_HOST =
             Pattern.compile("([\\d.]++)/32|([\\da-fA-F]*+:[\\da-fA-F:.]*+)/128");
 
+    private static final LineCache<String> CANONICAL_RULES =
+            new LineCache<>(rule -> FirewallRule.read(rule).canonical().orElse(rule));
+
     /**
      * The header of a section; in lower case, unless its type is unknown.
      *
@@ -146,7 +149,7 @@ public record FirewallLine(String content, String comment) {
         String content =
                 section.equals(ALIASES) || section.startsWith(IPSET)
                         ? (line.isExclusion() ? "!" : "") + line.member()
-                        : FirewallRule.read(line.content).canonical().orElse(line.content);
+                        : CANONICAL_RULES.get(line.content);
         return line.comment.isEmpty() ? content : (content + " # " + line.comment).strip();
     }
 }

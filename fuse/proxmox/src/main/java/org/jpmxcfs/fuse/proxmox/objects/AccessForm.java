@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Field;
+import org.jpmxcfs.fuse.proxmox.LineCache;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.UserFile.Entry;
 import org.jpmxcfs.fuse.proxmox.UserFile.EntryType;
@@ -37,14 +38,31 @@ final class AccessForm implements FileForm {
     private static final Set<String> ESCAPED = Set.of("firstname", "lastname", "comment");
     private static final int GRANTS_PER_LINE_MAX = 10_000;
 
+    private static final LineCache<Optional<Definitions>> DEFINITIONS =
+            new LineCache<>(line -> UserFile.entryIn(line).map(Definitions::of));
+
+    /** The objects of one line; none if it has too many grants. */
+    private record Definitions(List<ConfigObject> objects, long grantCount) {
+        static Definitions of(Entry entry) {
+            if (entry.type() != EntryType.ACL) {
+                return new Definitions(
+                        List.of(ObjectFile.normalized(keyOf(entry), settingsOf(entry))), 0);
+            }
+            Grants grants = Grants.of(entry);
+            return new Definitions(
+                    grants.count() > GRANTS_PER_LINE_MAX ? List.of() : grants.permissions(),
+                    grants.count());
+        }
+    }
+
     @Override
     public Found read(List<String> lines) {
         Found found = new Found();
         long grantCount = 0;
         Map<String, StringJoiner> newLines = new LinkedHashMap<>(); // by type
         for (String text : lines) {
-            Optional<Entry> entry = UserFile.entryIn(text);
-            if (entry.isEmpty()) {
+            Optional<Definitions> definitions = DEFINITIONS.get(text);
+            if (definitions.isEmpty()) {
                 Optional<Field> line = UserFile.newLineIn(text);
                 if (line.isPresent()) {
                     newLines.computeIfAbsent(line.get().name(), type -> new StringJoiner("\n"))
@@ -52,16 +70,14 @@ final class AccessForm implements FileForm {
                 } else if (!text.isBlank()) {
                     found.otherLines.add(text);
                 }
-            } else if (entry.get().type() != EntryType.ACL) {
-                readFields(entry.get(), found.define(keyOf(entry.get())));
-            } else {
-                Grants grants = Grants.of(entry.get());
-                grantCount += grants.count();
-                if (grants.count() > GRANTS_PER_LINE_MAX || grantCount > SETTINGS_MAX) {
-                    found.isTooLarge = true;
-                    break;
-                }
-                grants.addTo(found);
+                continue;
+            }
+            definitions.get().objects().forEach(found::add);
+            long count = definitions.get().grantCount();
+            grantCount += count;
+            found.isTooLarge |= count > GRANTS_PER_LINE_MAX || grantCount > SETTINGS_MAX;
+            if (found.isTooLarge) {
+                break;
             }
         }
         newLines.forEach((type, all) -> found.define(NEW_LINES).put(type, all.toString()));
@@ -96,13 +112,14 @@ final class AccessForm implements FileForm {
             return (long) users.size() * roles.size();
         }
 
-        void addTo(Found found) {
-            for (String user : users) {
-                ObjectKey key = new ObjectKey(ObjectKind.PERMISSION, path + " " + user);
-                for (String role : roles) {
-                    found.define(key).put(role, terms);
-                }
-            }
+        List<ConfigObject> permissions() {
+            Map<String, String> settings = new LinkedHashMap<>();
+            roles.forEach(role -> settings.put(role, terms));
+            return users.stream()
+                    .filter(user -> !roles.isEmpty())
+                    .map(user -> new ObjectKey(ObjectKind.PERMISSION, path + " " + user))
+                    .map(key -> ObjectFile.normalized(key, settings))
+                    .toList();
         }
 
         /** Lines that grant the same, but for one role of one user. */
@@ -140,7 +157,8 @@ final class AccessForm implements FileForm {
                 .orElseThrow(() -> new IllegalArgumentException("user.cfg has no " + key));
     }
 
-    private static void readFields(Entry entry, Map<String, String> settings) {
+    private static Map<String, String> settingsOf(Entry entry) {
+        Map<String, String> settings = new LinkedHashMap<>();
         for (Field field : entry.fields().subList(1, entry.fields().size())) {
             String value = field.value();
             if (!value.isEmpty()) {
@@ -151,6 +169,7 @@ final class AccessForm implements FileForm {
                                 : Names.toText(value));
             }
         }
+        return settings;
     }
 
     @Override

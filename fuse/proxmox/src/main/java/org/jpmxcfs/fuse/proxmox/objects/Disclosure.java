@@ -2,10 +2,12 @@ package org.jpmxcfs.fuse.proxmox.objects;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.LineCache;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Audience;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** How much of the values of settings is shown. A hidden value is {@link SecretSettings#MASK}. */
 public enum Disclosure {
@@ -17,6 +19,8 @@ public enum Disclosure {
     HARMLESS(Audience.ALL);
 
     private static final Pattern FIREWALL_COMMENT = Pattern.compile(" ?#[^\n]*");
+
+    private static final LineCache<String> MASKED_LINES = new LineCache<>(SecretSettings::masked);
 
     private static final Pattern PARAMETER = Pattern.compile(" --?(\\S+) ");
 
@@ -65,7 +69,8 @@ public enum Disclosure {
             // So may aliases; only a comment can hold a secret.
             return this == HARMLESS
                     ? FIREWALL_COMMENT.matcher(value).replaceAll("")
-                    : SecretSettings.masked(value);
+                    : ValueForm.LINES.join(
+                            ValueForm.LINES.items(value).stream().map(MASKED_LINES::get).toList());
         }
         // A description has the lines that were commented out.
         return setting.equals(ConfigObject.DESCRIPTION)

@@ -21,6 +21,8 @@ interface FileForm {
     /** What was found in a file. It is incomplete if the file is too large. */
     final class Found {
         final Map<ObjectKey, Map<String, String>> objects = new LinkedHashMap<>();
+        // Those that need no normalization; an entry of the same key in objects replaces it.
+        final Map<ObjectKey, ConfigObject> normalized = new LinkedHashMap<>();
         final List<String> otherLines = new ArrayList<>();
         boolean isOnlyLines; // it defines an object twice, or lacks the form
         boolean isTooLarge;
@@ -32,6 +34,17 @@ interface FileForm {
             return isTooLarge
                     ? new LinkedHashMap<>()
                     : objects.computeIfAbsent(key, absent -> new LinkedHashMap<>());
+        }
+
+        /** Adds a normalized object, without a copy unless an earlier line has its key, too. */
+        void add(ConfigObject object) {
+            ConfigObject first = normalized.putIfAbsent(object.key(), object);
+            isTooLarge |= normalized.size() > OBJECTS_MAX;
+            if (first != null) {
+                isOnlyLines |= !object.key().isImplicit();
+                objects.computeIfAbsent(object.key(), key -> new LinkedHashMap<>(first.settings()))
+                        .putAll(object.settings());
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
@@ -33,15 +34,21 @@ public record ObjectChange(ObjectKey key, Effect effect, List<SettingChange> set
     public static List<ObjectChange> between(
             Map<ObjectKey, ConfigObject> before, Map<ObjectKey, ConfigObject> after) {
         List<ObjectChange> changes = new ArrayList<>();
-        for (ObjectKey key : union(after.keySet(), before.keySet())) {
-            ConfigObject old = before.get(key);
-            ConfigObject next = after.get(key);
-            if (old == null || !old.equals(next)) {
-                changes.add(
-                        new ObjectChange(key, effect(key, old, next), differing(key, old, next)));
-            }
-        }
+        after.forEach((key, next) -> addIfDifferent(key, before.get(key), next, changes));
+        before.forEach(
+                (key, old) -> {
+                    if (!after.containsKey(key)) {
+                        addIfDifferent(key, old, null, changes);
+                    }
+                });
         return changes;
+    }
+
+    private static void addIfDifferent(
+            ObjectKey key, ConfigObject old, ConfigObject next, List<ObjectChange> changes) {
+        if (!Objects.equals(old, next)) {
+            changes.add(new ObjectChange(key, effect(key, old, next), differing(key, old, next)));
+        }
     }
 
     private static Effect effect(ObjectKey key, ConfigObject old, ConfigObject next) {

@@ -29,7 +29,7 @@ public final class ObjectFile {
 
     private final FileForm form;
     private final Optional<String> text; // in the form of Names; empty if there is no such file
-    private final Map<ObjectKey, ConfigObject> objects = new LinkedHashMap<>();
+    private final Map<ObjectKey, ConfigObject> objects;
     private final List<String> otherLines;
     private final boolean isOnlyLines;
     private final List<String> model; // see spelledLike
@@ -39,6 +39,7 @@ public final class ObjectFile {
         this.form = form;
         this.text = text;
         FileForm.Found found = text.isPresent() ? form.read(lines()) : new FileForm.Found();
+        objects = found.normalized;
         found.objects.forEach(
                 (key, settings) -> {
                     if (!settings.isEmpty() || !key.isImplicit()) {
@@ -240,7 +241,7 @@ public final class ObjectFile {
         return lines;
     }
 
-    private static ConfigObject normalized(ObjectKey key, Map<String, String> settings) {
+    static ConfigObject normalized(ObjectKey key, Map<String, String> settings) {
         Map<String, String> values = new LinkedHashMap<>(settings);
         values.replaceAll((name, value) -> Spelling.of(key, name, value));
         return new ConfigObject(key, values);

@@ -207,6 +207,22 @@ class ObjectFileTest {
         assertFalse(isReadAsObjects(VM, "y\n".repeat(FileForm.SETTINGS_MAX + 1)));
     }
 
+    @Test
+    void shouldNotLetALineOfOneFileDependOnTheLinesOfAnother() {
+        String grant = "acl:1:/vms:ann@pve:PVEAuditor:\n";
+        String user = "user:ann@pve:1:0::::::\n";
+        ObjectKey key = new ObjectKey(ObjectKind.PERMISSION, "/vms ann@pve");
+
+        ObjectFile both = read("user.cfg", grant + "acl:0:/vms:ann@pve:PVEVMUser:\n");
+        ObjectFile one = read("user.cfg", grant);
+
+        assertEquals(
+                Set.of("PVEAuditor", "PVEVMUser"), both.objects().get(key).settings().keySet());
+        assertEquals(Set.of("PVEAuditor"), one.objects().get(key).settings().keySet());
+        assertFalse(isReadAsObjects("user.cfg", user + user));
+        assertTrue(isReadAsObjects("user.cfg", user));
+    }
+
     private static boolean isReadAsObjects(String path, String text) {
         return ObjectFile.read(path, Optional.of(Names.toBytes(text))).isPresent();
     }
