@@ -153,6 +153,31 @@ public final class Timeline implements AutoCloseable {
         return replayed(historyIndex.stateUpTo(index), index, progress);
     }
 
+    /**
+     * As {@link #at}, with all contents in memory, so that the tree needs no open file.
+     *
+     * @param database of the node, which speeds this up; it may be in use, outdated or missing
+     */
+    public Replayer loadedAt(long index, Path database, UUID journalId) throws IOException {
+        requireHeld(index);
+        StateFile state = historyIndex.stateUpTo(index);
+        try (StoredContents contents =
+                new StoredContents(state == null ? base : new IndexedContents(this).of(state))) {
+            if (state != null) {
+                contents.use(database, journalId, state.index(), index);
+            }
+            Replayer replayer = state == null ? replayer() : replayerFrom(state, contents);
+            try {
+                replayer.to(index, ProgressListener.NONE);
+                contents.loadAll(replayer.tree());
+                return replayer;
+            } catch (IOException | RuntimeException e) {
+                replayer.close();
+                throw e;
+            }
+        }
+    }
+
     /** As {@link #at}, but not from a stored state of this very entry, which has no contents. */
     Replayer replayedThrough(long index) throws IOException {
         return replayed(historyIndex.stateUpTo(index - 1), index, ProgressListener.NONE);

@@ -44,7 +44,7 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
      * Opens a database that another connection may be writing. Each read sees the last commit,
      * until {@link #pin} is called.
      */
-    static DatabaseReader open(Path file) throws StoreException {
+    public static DatabaseReader open(Path file) throws StoreException {
         return open(file, SqliteConnections::reader, false);
     }
 

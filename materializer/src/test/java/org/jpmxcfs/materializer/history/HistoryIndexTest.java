@@ -126,6 +126,91 @@ class HistoryIndexTest {
     }
 
     @Test
+    void shouldLoadTheSameContentsWhateverPositionTheDatabaseHas() throws IOException {
+        // given
+        Random random = new Random(TestSeed.get());
+        Location sameSize = Location.of("same-size");
+        append(new Mutation.Create(sameSize));
+        for (byte value = 0; value < 3; value++) {
+            write(random, 90);
+            append(new Mutation.Write(sameSize, 0, new byte[] {value}));
+        }
+        write(random, 30);
+        build();
+        write(random, 15);
+        long index = journal.lastIndex();
+        append(new Mutation.Write(sameSize, 0, new byte[] {3}));
+        write(random, 30);
+
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"));
+                Timeline indexed = past(from);
+                Replayer expected = indexed.at(index, ProgressListener.NONE)) {
+            for (long position = 200; position <= from.lastIndex(); position += 7) {
+                Path database = dir.resolve(position + ".db");
+                store(database, position);
+
+                // when
+                try (Replayer loaded = indexed.loadedAt(index, database, from.id())) {
+                    // then
+                    Files.delete(database);
+                    assertSameContents(expected.tree(), loaded.tree());
+                }
+            }
+        }
+    }
+
+    private static void assertSameContents(Tree expected, Tree actual) {
+        assertFalse(expected.entries().isEmpty());
+        for (Attributes file : expected.entries()) {
+            if (!file.isDirectory()) {
+                assertArrayEquals(
+                        expected.content(file.inode()).toBytes(),
+                        actual.content(file.inode()).toBytes());
+            }
+        }
+    }
+
+    @Test
+    void shouldLoadContentsFromTheDatabaseWithoutReadingTheirEntries() throws IOException {
+        // given
+        for (int file = 0; file < PART_ENTRIES; file++) {
+            append(new Mutation.Create(Location.of("file" + file)));
+            append(new Mutation.Write(Location.of("file" + file), 0, new byte[] {1}));
+        }
+        append(new Mutation.Create(Location.of("last")));
+        build();
+        long index = journal.lastIndex();
+        Path database = dir.resolve("config.db");
+        store(database, index);
+
+        // when, then
+        assertEquals(
+                entriesReadToLoad(index, dir.resolve("missing.db")) - PART_ENTRIES,
+                entriesReadToLoad(index, database));
+    }
+
+    /** Writes the database of a node that has reached an entry. */
+    private void store(Path database, long index) throws IOException {
+        Path empty = dir.resolve("empty.db");
+        try (SqliteStore store = SqliteStore.open(empty)) {
+            store.setJournal(journal.id());
+        }
+        DatabaseRebuild.run(empty, database, journal, journal.id(), index, ProgressListener.NONE);
+    }
+
+    private int entriesReadToLoad(long index, Path database) throws IOException {
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"))) {
+            CountedEntries entries = new CountedEntries(from.snapshot());
+            Path parts = HistoryIndex.in(dir.resolve("journal"));
+            try (Timeline indexed = Timeline.open(entries, from.id(), base, parts)) {
+                int before = entries.count();
+                indexed.loadedAt(index, database, from.id()).close();
+                return entries.count() - before;
+            }
+        }
+    }
+
+    @Test
     void shouldReadSingleFilesAsAReplayDoes() throws IOException {
         // given
         long seed = TestSeed.get();

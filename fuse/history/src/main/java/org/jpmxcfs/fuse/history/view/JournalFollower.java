@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -64,9 +65,8 @@ public final class JournalFollower implements Supplier<Tree> {
         if (steps == null || !catchUp(last)) {
             unload(); // its memory is free for the next one
             try (OpenPast past = OpenPast.upTo(data, last)) {
-                StepReader loaded = new StepReader(past.timeline(), last);
-                loaded.loadContents();
-                steps = loaded;
+                UUID journal = past.journal().id();
+                steps = new StepReader(past.timeline().loadedAt(last, data.database(), journal));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

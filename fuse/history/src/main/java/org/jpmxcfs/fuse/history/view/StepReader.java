@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,9 +31,7 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
-import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
-import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Content;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -111,9 +108,10 @@ final class StepReader {
     private final Tree tree;
     private volatile Bookmark bookmark = new Bookmark(0, null);
 
-    /** Begins after an entry. It reads the contents up to there from the timeline, on demand. */
-    StepReader(Timeline timeline, long index) throws IOException {
-        replayer = timeline.at(index, ProgressListener.NONE);
+    /** Begins after the entry that a replayer has reached. */
+    StepReader(Replayer replayer) throws IOException {
+        this.replayer = replayer;
+        replayer.handOver();
         replayer.close(); // only its reader; each call of read brings entries of its own
         tree = replayer.tree();
     }
@@ -151,15 +149,6 @@ final class StepReader {
             } while (tree.appliedIndex() < last && !shouldStop.getAsBoolean());
             bookmark = new Bookmark(tree.appliedIndex(), reader.position());
         }
-        replayer.handOver();
-    }
-
-    /** Loads all contents, so that the tree needs no open file, and any thread can read it. */
-    void loadContents() throws IOException {
-        // In the order of the journal, so that each part of it is decompressed once.
-        tree.entries().stream()
-                .sorted(Comparator.comparingLong(Attributes::version))
-                .forEach(node -> tree.content(node.inode()));
         replayer.handOver();
     }
 

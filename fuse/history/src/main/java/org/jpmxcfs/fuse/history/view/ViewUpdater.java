@@ -19,6 +19,7 @@ import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.history.NodeNames;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -237,7 +238,7 @@ final class ViewUpdater implements AutoCloseable {
     }
 
     private void replayTo(long index) throws IOException {
-        steps = new StepReader(timeline, index);
+        steps = new StepReader(timeline.at(index, ProgressListener.NONE));
         position = index;
         fingerprint = steps.fingerprint();
     }
