@@ -25,8 +25,12 @@ public final class BackgroundPaths {
     /** Records of what was applied or handed out, which the history shows. */
     private static final Pattern RECORDS = path("sdn/\\.running-config|priv/(ipam|macs)\\.db");
 
-    /** The names of swap files, backups and locks of vim, nano, emacs and others. */
-    private static final Pattern OF_EDITORS = path("\\..+\\.sw[a-px]|4913|.+~|\\.?#.+");
+    /**
+     * The names of swap files, backups and locks of vim, nano, emacs and others; and the name that
+     * pmxcfs gives a file which is replaced or removed while it is open.
+     */
+    private static final Pattern OF_EDITORS =
+            path("\\..+\\.sw[a-px]|4913|.+~|\\.?#.+|\\.fuse_hidden[0-9a-f]{16}");
 
     private BackgroundPaths() {}
 

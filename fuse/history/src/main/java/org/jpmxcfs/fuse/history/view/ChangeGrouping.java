@@ -62,6 +62,13 @@ final class ChangeGrouping {
         Author by = step.entry().by();
         int origin = step.entry().origin();
         List<OpenChange> candidates = new ArrayList<>();
+        // A file that was moved aside must not stay removed in one change and come in another.
+        for (FileStep file : files) {
+            OpenChange last = byPath.get(file.path());
+            if (last != null && last.paths.get(file.path()) == PathState.MOVED_AWAY) {
+                candidates.add(last);
+            }
+        }
         candidates.add(newestOf(new ProcessId(origin, by.pid())));
         candidates.add(byTask.get(new Task(origin, by.apiUser(), by.apiRequest())));
         files.forEach(file -> candidates.add(byPath.get(file.path())));
