@@ -167,10 +167,12 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
         places.forEach(
                 (since, brought) ->
                         out.printf(
-                                "since change %s, %s, by %s on %s: %s%n",
+                                "since change %s, %s, %son %s: %s%n",
                                 since.label(),
                                 Facts.timeOfMillis(since.timeMillis()),
-                                authors.forPeople(since.by()),
+                                since.by().isKnown()
+                                        ? "by " + authors.forPeople(since.by()) + " "
+                                        : "",
                                 since.node(),
                                 String.join("; ", brought)));
     }
