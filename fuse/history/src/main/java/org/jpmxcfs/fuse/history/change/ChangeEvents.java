@@ -163,7 +163,7 @@ final class ChangeEvents {
         return !object.isRoutine()
                 && !object.sections().isEmpty()
                 && object.sections().stream()
-                        .allMatch(section -> Belongings.belongsTo(owner.key(), section));
+                        .allMatch(section -> DependentObjects.belongsTo(owner.key(), section));
     }
 
     private boolean isSecret(ChangedObject object) {

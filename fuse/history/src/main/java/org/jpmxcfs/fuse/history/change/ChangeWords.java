@@ -80,7 +80,7 @@ public final class ChangeWords {
     public static Line of(ChangeHead head, ChangedObject object) {
 
         List<String> dependents =
-                object.dependents().stream().map(Belongings::noun).distinct().toList();
+                object.dependents().stream().map(DependentObjects::noun).distinct().toList();
         String with = dependents.isEmpty() ? "" : ", with " + String.join(", ", dependents);
         return new Line(object.label(), undoPrefix(head, object) + EventWords.of(object) + with);
     }

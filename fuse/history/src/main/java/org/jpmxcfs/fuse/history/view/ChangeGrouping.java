@@ -50,7 +50,7 @@ final class ChangeGrouping {
     private final Map<Task, OpenChange> byTask = new HashMap<>();
 
     /**
-     * A step that is no takeover, with its author as far as it is known.
+     * A step that is no state transfer, with its author as far as it is known.
      *
      * @param seconds see {@link StepReader.Step#seconds}
      */
@@ -74,7 +74,7 @@ final class ChangeGrouping {
         files.forEach(file -> candidates.add(byPath.get(file.path())));
         return candidates.stream()
                 .filter(Objects::nonNull)
-                .filter(change -> open.containsKey(change.id) && !change.isTakeover)
+                .filter(change -> open.containsKey(change.id) && !change.isTransfer)
                 .filter(change -> GroupingRule.of(facts(change, step)).continues())
                 .findFirst();
     }

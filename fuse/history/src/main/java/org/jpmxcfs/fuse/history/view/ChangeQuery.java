@@ -73,7 +73,9 @@ public record ChangeQuery(
                 : ChangeWords.of(change);
     }
 
-    /** Whoever names a directory or a generated key wants to see that, though it is routine. */
+    /**
+     * A routine change is shown if its path was asked for, as of a directory or a generated key.
+     */
     private boolean createsOrDeletesSubject(Change change) {
         return change.files().stream()
                 .anyMatch(

@@ -161,7 +161,7 @@ final class ChangeRecorder {
                         .orElseGet(() -> RequestId.of(entry.by()));
         List<StepReader.Part> parts = step.parts();
         Optional<OpenChange> continued = Optional.empty();
-        if (step.takeover().isEmpty()) {
+        if (step.transfer().isEmpty()) {
             List<FileStep> files = parse(parts.get(0), entry.index());
             parts = List.of(parser -> files); // parsed only once
             continued =
@@ -174,7 +174,7 @@ final class ChangeRecorder {
                                 new OpenChange(
                                         entry.index(),
                                         entry.origin(),
-                                        step.takeover().isPresent(),
+                                        step.transfer().isPresent(),
                                         step.seconds()));
         change.number = entry.index();
         change.timeMillis = entry.timeMillis();
@@ -199,7 +199,7 @@ final class ChangeRecorder {
                 change.by.pid(),
                 change.by.apiRequest(),
                 change.request.code(),
-                step.takeover().map(StepReader.Takeover::reason).orElse(null),
+                step.transfer().map(StepReader.StateTransfer::reason).orElse(null),
                 change.seconds,
                 change.firstSeconds,
                 change.client);
@@ -209,13 +209,13 @@ final class ChangeRecorder {
                 change.id,
                 step.name().code(),
                 step.version());
-        if (step.takeover().isPresent()) {
+        if (step.transfer().isPresent()) {
             database.run(
                     "INSERT INTO gaps VALUES (?, ?, ?, ?, ?)",
                     entry.index(),
-                    step.takeover().get().versionBefore(),
+                    step.transfer().get().versionBefore(),
                     step.version(),
-                    step.takeover().get().fromMillis(),
+                    step.transfer().get().fromMillis(),
                     entry.timeMillis());
         }
         List<String> paths = new ArrayList<>();
@@ -242,19 +242,19 @@ final class ChangeRecorder {
         Map<String, Throwable> failures = new HashMap<>();
         List<FileStep> files =
                 part.read(
-                        (path, found) -> {
+                        (path, raw) -> {
                             try {
-                                return found.content()
+                                return raw.content()
                                         .map(content -> versions.ofFile(path, content.toBytes()))
                                         .orElseGet(
                                                 () ->
                                                         Version.read(
                                                                 path,
-                                                                found.state(),
+                                                                raw.state(),
                                                                 Optional.empty()));
                             } catch (RuntimeException | StackOverflowError defect) {
                                 failures.put(path, defect);
-                                return Version.unread(found.state());
+                                return Version.unread(raw.state());
                             }
                         });
         for (Map.Entry<String, Throwable> failure : failures.entrySet()) {

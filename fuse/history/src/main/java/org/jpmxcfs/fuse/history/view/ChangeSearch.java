@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
-import org.jpmxcfs.fuse.history.change.Belongings;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.ChangeName;
@@ -376,7 +376,7 @@ final class ChangeSearch {
         return query.withQuiet() || query.isBySetting() || !query.words(change).isEmpty();
     }
 
-    /** Whether a file is worth reading its objects. Those of a guest's belongings tell more. */
+    /** Whether a file is worth reading its objects. Those that depend on a guest tell more. */
     private boolean mayBeWanted(ChangedFile file) throws IOException {
         GuestPath guest = GuestPath.parse(file.path());
         if (guest != null
@@ -431,7 +431,8 @@ final class ChangeSearch {
                             file.objects().stream()
                                     .filter(
                                             object ->
-                                                    Belongings.belongsTo(of.guest().key(), object))
+                                                    DependentObjects.belongsTo(
+                                                            of.guest().key(), object))
                                     .toList());
         }
         String subject = query.subject().path();

@@ -31,9 +31,9 @@ public final class Coverage {
     public record Period(long after, long last, long endMillis) {}
 
     /**
-     * Steps that are missing: before the start, or where takeovers stand for them.
+     * Steps that are missing: before the start, or where state transfers stand for them.
      *
-     * @param firstIndex the entry of its first takeover, or the journal's base; as {@code
+     * @param firstIndex the entry of its first state transfer, or the journal's base; as {@code
      *     lastIndex}
      * @param versionBefore 0 if there was no tree, or that of another cluster
      * @param fromMillis the time of the last step that is known; 0 at the start of the history
@@ -82,7 +82,7 @@ public final class Coverage {
                     .orElseGet(() -> moment.asIndex().getAsLong() >= index);
         }
 
-        /** The time of its row, which stands before those of its takeovers. */
+        /** The time of its row, which stands before those of its state transfers. */
         public long timeMillis() {
             return fromMillis == 0 ? toMillis : Math.min(fromMillis, toMillis);
         }

@@ -37,8 +37,8 @@ final class FactRecorder {
             return new Cause(entry, change.filter(open -> !open.opaquePaths.contains(file.path())));
         }
 
-        boolean isTakeover() {
-            return change.filter(open -> open.isTakeover).isPresent();
+        boolean isTransfer() {
+            return change.filter(open -> open.isTransfer).isPresent();
         }
     }
 

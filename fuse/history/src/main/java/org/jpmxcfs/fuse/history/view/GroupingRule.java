@@ -70,12 +70,13 @@ enum GroupingRule {
             facts -> facts.mayBeSameAction() && facts.isSoon() && facts.has(Contact.MOVED_AWAY)),
 
     /** A shell empties a file in one process, and fills it in another. */
-    SAME_SAVE(true, facts -> facts.isByOneHand() && facts.has(Contact.SAME_FILE)),
+    SAME_SAVE(true, facts -> facts.isSameManualEdit() && facts.has(Contact.SAME_FILE)),
 
     /** {@code sed -i.bak} writes a temporary file, and then renames the old version. */
     BACKUP(
             true,
-            facts -> facts.isByOneHand() && facts.isSameProcess() && facts.has(Contact.BACKUP)),
+            facts ->
+                    facts.isSameManualEdit() && facts.isSameProcess() && facts.has(Contact.BACKUP)),
 
     UNRELATED(false, facts -> true);
 
@@ -150,7 +151,7 @@ enum GroupingRule {
                     .anyMatch(by -> !by.isKnown() || Programs.isAnyOfProxmox(by));
         }
 
-        boolean isByOneHand() {
+        boolean isSameManualEdit() {
             return isSoon()
                     && isSameRequest()
                     && first.person() == next.person()

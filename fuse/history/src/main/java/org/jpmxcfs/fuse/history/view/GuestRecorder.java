@@ -145,7 +145,7 @@ final class GuestRecorder {
             return !uid.get().equals(life.uid())
                     && !new GuestIdentity(definition(from.before())).isProvisional();
         }
-        return cause.isTakeover()
+        return cause.isTransfer()
                 && definition(from.before()).isAnotherThan(definition(to.after()))
                 && !hasHad(life, key, to.after());
     }
@@ -202,7 +202,7 @@ final class GuestRecorder {
         }
         Optional<UndoRange> undo = UndoRange.of(change.by);
         boolean bringsBack =
-                undo.isPresent() || change.isTakeover || Programs.isThisProgram(change.by);
+                undo.isPresent() || change.isTransfer || Programs.isThisProgram(change.by);
         Optional<Life> found = Optional.empty();
         for (Ended one : ended) {
             boolean isPreferred =
@@ -308,7 +308,7 @@ final class GuestRecorder {
         database.run(
                 "UPDATE objects SET until = ?, is_destroyed = ?, moved_away_millis = ? WHERE id = ?",
                 cause.entry(),
-                !isMovedAway && !cause.isTakeover(),
+                !isMovedAway && !cause.isTransfer(),
                 isMovedAway ? cause.change().orElseThrow().seconds * 1_000 : 0,
                 life.id());
     }

@@ -19,7 +19,7 @@ final class OpenChange {
     final long id;
 
     final int origin;
-    final boolean isTakeover;
+    final boolean isTransfer;
 
     /** The time of its first step, by {@link StepReader.Step#seconds}. */
     final long firstSeconds;
@@ -56,11 +56,11 @@ final class OpenChange {
     /** The address of its author; empty if it is unknown. */
     String client = "";
 
-    OpenChange(long id, int origin, boolean isTakeover, long firstSeconds) {
+    OpenChange(long id, int origin, boolean isTransfer, long firstSeconds) {
         this.firstSeconds = firstSeconds;
         this.id = id;
         this.origin = origin;
-        this.isTakeover = isTakeover;
+        this.isTransfer = isTransfer;
     }
 
     /** Notes what it has found at a path, and what it has left there. */

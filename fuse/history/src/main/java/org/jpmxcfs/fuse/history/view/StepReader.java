@@ -44,7 +44,7 @@ final class StepReader {
      *
      * @param seconds its time as all nodes have it: that of the tree's root after it
      * @param version of the tree after it
-     * @param parts one, unless it is a takeover
+     * @param parts one, unless it is a state transfer
      * @param sizeBytes of the contents that the parts keep
      * @param undo see {@link UndoNote#attribution}
      */
@@ -55,7 +55,7 @@ final class StepReader {
             long version,
             List<Part> parts,
             long sizeBytes,
-            Optional<Takeover> takeover,
+            Optional<StateTransfer> transfer,
             UnaryOperator<Entry> undo) {}
 
     /**
@@ -63,7 +63,7 @@ final class StepReader {
      *
      * @param versionBefore see {@link Coverage.Gap}, as {@code fromMillis}
      */
-    record Takeover(String reason, long versionBefore, long fromMillis) {}
+    record StateTransfer(String reason, long versionBefore, long fromMillis) {}
 
     /**
      * An entry that was applied.
@@ -92,16 +92,16 @@ final class StepReader {
 
     @FunctionalInterface
     interface VersionParser {
-        Version parse(String path, Found found);
+        Version parse(String path, RawFile raw);
     }
 
     /** Where the journal has an entry. */
     private record Bookmark(long index, RecordPosition position) {}
 
     /** A path before it is read. Only files that the view reads have their content here. */
-    record Found(PathState state, int size, Optional<Content> content) {
-        static final Found NOTHING = new Found(PathState.NOTHING, 0, Optional.empty());
-        static final Found MOVED_AWAY = new Found(PathState.MOVED_AWAY, 0, Optional.empty());
+    record RawFile(PathState state, int size, Optional<Content> content) {
+        static final RawFile NOTHING = new RawFile(PathState.NOTHING, 0, Optional.empty());
+        static final RawFile MOVED_AWAY = new RawFile(PathState.MOVED_AWAY, 0, Optional.empty());
     }
 
     private final Replayer replayer;
@@ -164,14 +164,14 @@ final class StepReader {
 
     /** All files of the present tree, as if they had just been created. */
     List<Part> everything() throws IOException {
-        Map<String, Found> all = findAll();
+        Map<String, RawFile> all = findAll();
         all.values().removeIf(file -> file.content().isEmpty());
         return parts(all.keySet(), Map.of(), all);
     }
 
     /** A part for each guest, with both paths if it moved, and then one for each other path. */
     private static List<Part> parts(
-            Collection<String> paths, Map<String, Found> before, Map<String, Found> after) {
+            Collection<String> paths, Map<String, RawFile> before, Map<String, RawFile> after) {
         Map<Long, List<String>> ofGuests = new LinkedHashMap<>();
         List<List<String>> others = new ArrayList<>();
         for (String path : paths) {
@@ -187,7 +187,7 @@ final class StepReader {
                         between(
                                 parser,
                                 path,
-                                before.getOrDefault(path, Found.NOTHING),
+                                before.getOrDefault(path, RawFile.NOTHING),
                                 after.get(path));
         return Stream.concat(ofGuests.values().stream(), others.stream())
                 .<Part>map(
@@ -201,9 +201,9 @@ final class StepReader {
 
     private Optional<Step> apply(Entry entry) throws IOException {
         if (entry.mutation() instanceof Transfer.Committed) {
-            return applyTakeover(entry);
+            return applyTransfer(entry);
         }
-        Map<String, Found> before = new HashMap<>();
+        Map<String, RawFile> before = new HashMap<>();
         List<String> paths = Replayer.pathsOf(entry, tree);
         for (String path : paths) {
             if (ChangeFilter.isInView(path)) {
@@ -223,7 +223,7 @@ final class StepReader {
         boolean isMoved = !place.equals(change.path()) && before.containsKey(change.path());
         boolean isUnchanged = isSavedAsItWas || change.kind() == PathChange.Kind.SET_MTIME;
         Optional<String> source = Optional.of(change.path()).filter(path -> isMoved);
-        Found after = find(place);
+        RawFile after = find(place);
         Part part =
                 parser -> {
                     List<FileStep> files = new ArrayList<>();
@@ -234,7 +234,7 @@ final class StepReader {
                                                     parser,
                                                     path,
                                                     before.get(path),
-                                                    Found.MOVED_AWAY)));
+                                                    RawFile.MOVED_AWAY)));
                     if (before.containsKey(place)) {
                         files.add(
                                 new FileStep(
@@ -259,11 +259,11 @@ final class StepReader {
                         UndoNote.attribution(
                                 entry.timeMillis(),
                                 place,
-                                before.getOrDefault(place, Found.NOTHING).content(),
+                                before.getOrDefault(place, RawFile.NOTHING).content(),
                                 tree)));
     }
 
-    private static long sizeOf(Collection<Found> files) {
+    private static long sizeOf(Collection<RawFile> files) {
         return files.stream()
                 .flatMap(file -> file.content().stream())
                 .mapToLong(Content::size)
@@ -289,8 +289,8 @@ final class StepReader {
         return Arrays.equals(content, content(two).toBytes()) && !RemovedContent.isIn(content);
     }
 
-    private Optional<Step> applyTakeover(Entry entry) throws IOException {
-        Map<String, Found> before = findAll();
+    private Optional<Step> applyTransfer(Entry entry) throws IOException {
+        Map<String, RawFile> before = findAll();
         Attributes rootBefore = tree.root();
         boolean isStart = tree.nodeCount() <= 1;
         byte[] authority = authority();
@@ -298,19 +298,19 @@ final class StepReader {
         if (change == null) {
             return Optional.empty();
         }
-        Map<String, Found> after = new LinkedHashMap<>();
+        Map<String, RawFile> after = new LinkedHashMap<>();
         for (String path : change.takeover().sizes().keySet()) {
             if (ChangeFilter.isInView(path)) {
-                Found old = before.getOrDefault(path, Found.NOTHING);
-                Found now = find(path);
+                RawFile old = before.getOrDefault(path, RawFile.NOTHING);
+                RawFile now = find(path);
                 if (old.state() != PathState.DIRECTORY || now.state() != PathState.DIRECTORY) {
                     after.put(path, now);
                 }
             }
         }
         boolean isOtherCluster = authority.length > 0 && !Arrays.equals(authority, authority());
-        Takeover takeover =
-                new Takeover(
+        StateTransfer transfer =
+                new StateTransfer(
                         change.takeover().text(NodeNames.of(tree)),
                         isStart || isOtherCluster ? 0 : rootBefore.version(),
                         isStart ? 0 : rootBefore.mtime() * 1_000);
@@ -322,7 +322,7 @@ final class StepReader {
                         tree.version(),
                         parts(after.keySet(), before, after),
                         sizeOf(before.values()) + sizeOf(after.values()),
-                        Optional.of(takeover),
+                        Optional.of(transfer),
                         UnaryOperator.identity()));
     }
 
@@ -332,7 +332,8 @@ final class StepReader {
         return file == null || file.isDirectory() ? new byte[0] : content(file).toBytes();
     }
 
-    private static FileStep between(VersionParser parser, String path, Found before, Found after) {
+    private static FileStep between(
+            VersionParser parser, String path, RawFile before, RawFile after) {
         return new FileStep(
                 path,
                 parser.parse(path, before),
@@ -342,8 +343,8 @@ final class StepReader {
                 before.size());
     }
 
-    private Map<String, Found> findAll() throws IOException {
-        Map<String, Found> all = new TreeMap<>();
+    private Map<String, RawFile> findAll() throws IOException {
+        Map<String, RawFile> all = new TreeMap<>();
         for (Attributes node : tree.entries()) {
             String path = tree.pathOf(node.inode());
             all.put(path, find(path));
@@ -351,15 +352,15 @@ final class StepReader {
         return all;
     }
 
-    private Found find(String path) throws IOException {
+    private RawFile find(String path) throws IOException {
         Attributes node = tree.find(path);
         if (node == null) {
-            return Found.NOTHING;
+            return RawFile.NOTHING;
         }
         if (node.isDirectory()) {
-            return new Found(PathState.DIRECTORY, 0, Optional.empty());
+            return new RawFile(PathState.DIRECTORY, 0, Optional.empty());
         }
-        return new Found(
+        return new RawFile(
                 PathState.FILE,
                 node.size(),
                 FileStep.isRead(path) ? Optional.of(content(node)) : Optional.empty());

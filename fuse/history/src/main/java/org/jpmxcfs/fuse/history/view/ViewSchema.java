@@ -42,7 +42,7 @@ final class ViewSchema {
             CREATE TABLE steps (
                 entry INTEGER PRIMARY KEY, change INTEGER, name INTEGER, version INTEGER);
             CREATE INDEX steps_by_name ON steps (name);
-            -- A row for each takeover, and one for the journal's base; see Coverage.
+            -- A row for each state transfer, and one for the journal's base; see Coverage.
             CREATE TABLE gaps (
                 entry INTEGER PRIMARY KEY, version_before INTEGER, version_after INTEGER,
                 from_millis INTEGER, to_millis INTEGER);

@@ -120,8 +120,8 @@ class GuestUndoTest {
 
     @Test
     void shouldBringADestroyedGuestBackWithAllThatBelongedToIt() throws IOException {
-        long edit = prepareGuestWithBelongings();
-        long destruction = destroyGuestWithBelongings();
+        long edit = prepareGuestWithDependents();
+        long destruction = destroyGuestWithDependents();
         bench.save("user.cfg", bench.text("user.cfg") + "group:ops:::\n");
 
         UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(destruction)));
@@ -143,8 +143,8 @@ class GuestUndoTest {
 
     @Test
     void shouldWriteNoPartOfATaskIfOneIsRefused() throws IOException {
-        prepareGuestWithBelongings();
-        long destruction = destroyGuestWithBelongings();
+        prepareGuestWithDependents();
+        long destruction = destroyGuestWithDependents();
         bench.save("ha/resources.cfg", "vm: 103\n\tstate stopped\n");
 
         assertContains("exists again", bench.refusal(destruction));
@@ -152,9 +152,9 @@ class GuestUndoTest {
 
     @Test
     void shouldFinishAnUndoThatWasInterrupted() throws IOException {
-        prepareGuestWithBelongings();
+        prepareGuestWithDependents();
         Map<String, String> whole = bench.tree();
-        long destruction = destroyGuestWithBelongings();
+        long destruction = destroyGuestWithDependents();
         RestorationPlan killed = bench.plan(undo -> undo.of(destruction)).files();
         killed.actions().stream().skip(2).forEach(killed::carryOut);
 
@@ -401,7 +401,7 @@ class GuestUndoTest {
         return bench.task("anna@pve", "qmigrate 103", files -> files.move(ON_A, ON_B));
     }
 
-    private long prepareGuestWithBelongings() throws IOException {
+    private long prepareGuestWithDependents() throws IOException {
         bench.save("storage.cfg", STORAGE);
         bench.save("firewall/103.fw", "[OPTIONS]\nenable: 1\n");
         bench.save("ha/resources.cfg", "vm: 103\n\tstate started\n");
@@ -413,7 +413,7 @@ class GuestUndoTest {
         return bench.save(ON_A, "cores: 4\nscsi1: " + DISK + "\n");
     }
 
-    private long destroyGuestWithBelongings() throws IOException {
+    private long destroyGuestWithDependents() throws IOException {
         return bench.task(
                 "anna@pve",
                 "qmdestroy 103",

@@ -278,7 +278,7 @@ class ViewKeeperTest {
     @Test
     @SuppressWarnings("NullOptional") // no content is known on which a parser fails
     void shouldCountAVersionOnWhichTheParserFails() throws IOException {
-        StepReader.Found poison = new StepReader.Found(PathState.FILE, 1, null);
+        StepReader.RawFile poison = new StepReader.RawFile(PathState.FILE, 1, null);
         try (DerivedDatabase view = DerivedDatabase.toWrite(dir.resolve("other.db"))) {
             ViewSchema.create(view);
             ChangeRecorder recorder = new ChangeRecorder(view);

@@ -56,8 +56,8 @@ final class AccessForm implements FileForm {
     }
 
     @Override
-    public Found read(List<String> lines) {
-        Found found = new Found();
+    public ParsedLines read(List<String> lines) {
+        ParsedLines parsed = new ParsedLines();
         long grantCount = 0;
         Map<String, StringJoiner> newLines = new LinkedHashMap<>(); // by type
         for (String text : lines) {
@@ -68,20 +68,20 @@ final class AccessForm implements FileForm {
                     newLines.computeIfAbsent(line.get().name(), type -> new StringJoiner("\n"))
                             .add(Names.toText(line.get().value()));
                 } else if (!text.isBlank()) {
-                    found.otherLines.add(text);
+                    parsed.otherLines.add(text);
                 }
                 continue;
             }
-            definitions.get().objects().forEach(found::add);
+            definitions.get().objects().forEach(parsed::add);
             long count = definitions.get().grantCount();
             grantCount += count;
-            found.isTooLarge |= count > GRANTS_PER_LINE_MAX || grantCount > SETTINGS_MAX;
-            if (found.isTooLarge) {
+            parsed.isTooLarge |= count > GRANTS_PER_LINE_MAX || grantCount > SETTINGS_MAX;
+            if (parsed.isTooLarge) {
                 break;
             }
         }
-        newLines.forEach((type, all) -> found.define(NEW_LINES).put(type, all.toString()));
-        return found;
+        newLines.forEach((type, all) -> parsed.define(NEW_LINES).put(type, all.toString()));
+        return parsed;
     }
 
     /**

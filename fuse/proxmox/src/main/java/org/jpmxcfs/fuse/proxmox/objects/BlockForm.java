@@ -44,10 +44,10 @@ abstract class BlockForm implements FileForm {
     }
 
     @Override
-    public Found read(List<String> lines) {
-        Found found = new Found();
+    public ParsedLines read(List<String> lines) {
+        ParsedLines parsed = new ParsedLines();
         ObjectKey key = headless().orElse(null);
-        Map<String, String> settings = key == null ? null : found.define(key);
+        Map<String, String> settings = key == null ? null : parsed.define(key);
         // An IP set may have tens of thousands of lines, which are joined once.
         Map<ObjectKey, Map<String, List<String>>> continued = new HashMap<>();
         for (String line : lines) {
@@ -57,13 +57,13 @@ abstract class BlockForm implements FileForm {
             Optional<ConfigObject> header = readHeader(line);
             if (header.isPresent()) {
                 key = header.get().key();
-                settings = found.define(key);
+                settings = parsed.define(key);
                 settings.putAll(header.get().settings());
                 continue;
             }
             Setting setting = key == null ? null : readSetting(key, line).orElse(null);
             if (setting == null || isInHeader(key, setting.name())) {
-                found.otherLines.add(line);
+                parsed.otherLines.add(line);
             } else if (isContinued(key, setting.name())) {
                 settings.putIfAbsent(setting.name(), ""); // for its place in the order
                 continued
@@ -78,10 +78,10 @@ abstract class BlockForm implements FileForm {
                 (object, values) ->
                         values.forEach(
                                 (name, parts) ->
-                                        found.objects
+                                        parsed.objects
                                                 .get(object)
                                                 .put(name, ValueForm.LINES.join(parts))));
-        return found;
+        return parsed;
     }
 
     @Override

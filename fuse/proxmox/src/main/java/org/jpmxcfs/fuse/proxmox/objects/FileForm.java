@@ -19,7 +19,7 @@ interface FileForm {
     int SETTINGS_MAX = 200_000;
 
     /** What was found in a file. It is incomplete if the file is too large. */
-    final class Found {
+    final class ParsedLines {
         final Map<ObjectKey, Map<String, String>> objects = new LinkedHashMap<>();
         // Those that need no normalization; an entry of the same key in objects replaces it.
         final Map<ObjectKey, ConfigObject> normalized = new LinkedHashMap<>();
@@ -53,7 +53,7 @@ interface FileForm {
         return new IllegalArgumentException("the file cannot hold " + key + " as it is given");
     }
 
-    Found read(List<String> lines);
+    ParsedLines read(List<String> lines);
 
     /**
      * Sets or removes a setting of an object that is there, or is implicit.

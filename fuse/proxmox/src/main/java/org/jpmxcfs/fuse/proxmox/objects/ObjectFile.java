@@ -38,16 +38,17 @@ public final class ObjectFile {
         this.model = model;
         this.form = form;
         this.text = text;
-        FileForm.Found found = text.isPresent() ? form.read(lines()) : new FileForm.Found();
-        objects = found.normalized;
-        found.objects.forEach(
+        FileForm.ParsedLines parsed =
+                text.isPresent() ? form.read(lines()) : new FileForm.ParsedLines();
+        objects = parsed.normalized;
+        parsed.objects.forEach(
                 (key, settings) -> {
                     if (!settings.isEmpty() || !key.isImplicit()) {
                         objects.put(key, normalized(key, settings));
                     }
                 });
-        otherLines = found.otherLines;
-        isOnlyLines = found.isOnlyLines || found.isTooLarge;
+        otherLines = parsed.otherLines;
+        isOnlyLines = parsed.isOnlyLines || parsed.isTooLarge;
     }
 
     /**

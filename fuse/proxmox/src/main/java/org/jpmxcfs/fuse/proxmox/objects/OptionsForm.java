@@ -25,16 +25,16 @@ final class OptionsForm extends BlockForm {
 
     /** The identity of a guest is no setting. */
     @Override
-    public Found read(List<String> lines) {
-        Found found = super.read(lines);
+    public ParsedLines read(List<String> lines) {
+        ParsedLines parsed = super.read(lines);
         if (object.kind().isGuest()) {
-            for (Map<String, String> settings : found.objects.values()) {
+            for (Map<String, String> settings : parsed.objects.values()) {
                 settings.computeIfPresent(
                         GuestIdentity.META, (name, value) -> GuestIdentity.settingsIn(value));
                 settings.remove(GuestIdentity.META, "");
             }
         }
-        return found;
+        return parsed;
     }
 
     @Override

@@ -24,16 +24,16 @@ final class SectionForm extends BlockForm {
 
     /** An unknown file has objects only if it plainly consists of sections with properties. */
     @Override
-    public Found read(List<String> lines) {
-        Found found = super.read(lines);
-        found.isOnlyLines |= kind == ObjectKind.SECTION && !isPlain(found);
-        return found;
+    public ParsedLines read(List<String> lines) {
+        ParsedLines parsed = super.read(lines);
+        parsed.isOnlyLines |= kind == ObjectKind.SECTION && !isPlain(parsed);
+        return parsed;
     }
 
-    private static boolean isPlain(Found found) {
-        return found.otherLines.stream().allMatch(line -> line.strip().startsWith("#"))
-                && (found.objects.isEmpty()
-                        || found.objects.values().stream()
+    private static boolean isPlain(ParsedLines parsed) {
+        return parsed.otherLines.stream().allMatch(line -> line.strip().startsWith("#"))
+                && (parsed.objects.isEmpty()
+                        || parsed.objects.values().stream()
                                 .anyMatch(
                                         it -> !Set.of(ConfigObject.TYPE).containsAll(it.keySet())));
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.history.change.Belongings;
+import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest.Method;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
@@ -234,7 +234,7 @@ public final class ReversibleRequests {
                         .filter(it -> it.key().kind() == ObjectKind.PERMISSION)
                         .anyMatch(
                                 it ->
-                                        Belongings.belongsTo(key, it)
+                                        DependentObjects.belongsTo(key, it)
                                                 || it.key().name().startsWith(path + " ")
                                                 || it.key().name().startsWith(path + "/")
                                                 || it.setting(key.name()).isPresent());

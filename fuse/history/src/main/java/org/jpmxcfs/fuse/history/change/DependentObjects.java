@@ -10,8 +10,8 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /** Which changes of other objects come with the creation or the removal of one. */
-public final class Belongings {
-    private Belongings() {}
+public final class DependentObjects {
+    private DependentObjects() {}
 
     /** Whether a change is only about an owner: its permission, or its place in a pool or job. */
     public static boolean belongsTo(ObjectKey owner, ObjectChange other) {
