@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show who changed which setting, and when.",
             "Oldest change first. A change is one task, API request, command or save, whatever files it touched."
-                    + " The number in front is the one for undo and --at. A guest keeps its history"
+                    + " Give its NAME to undo and --at. A guest keeps its history"
                     + " when it migrates or gets another name. Changes of locks alone, states that"
                     + " services write, and files that editors leave are shown with --all."
         },
@@ -59,7 +59,7 @@ import picocli.CommandLine.Parameters;
             "  jpmxcfs history --search=vm-110-disk-1",
             "  jpmxcfs history storage.cfg -p -n 5",
             "  jpmxcfs history --superseded",
-            "  jpmxcfs history redact storage.cfg --at=4711"
+            "  jpmxcfs history redact storage.cfg --at=kqzmtwbr"
         })
 public final class HistoryCommand extends PrintingCommand implements ReadingCommand {
 

@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  jpmxcfs history redact storage.cfg --text-file=-",
-            "  jpmxcfs history redact storage.cfg --at=4711"
+            "  jpmxcfs history redact storage.cfg --at=kqzmtwbr"
         })
 public final class HistoryRedactCommand extends PrintingCommand {
     private static final Duration DONE_WITHIN = Duration.ofSeconds(60);

@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
             "Works also after it was deleted. Shows the difference first, and asks if you have typed the command; a script is not asked. Files created since then are kept unless --exact is given. A guest stays on its node and keeps its snapshots."
         },
         footer = {
-            "  jpmxcfs restore storage.cfg --at=4711",
+            "  jpmxcfs restore storage.cfg --at=kqzmtwbr",
             "  jpmxcfs restore 100 --at='today 9:00'",
             "  jpmxcfs restore firewall --at=-2h --dry-run",
             "  jpmxcfs restore / --at=yesterday --into=/root/then",

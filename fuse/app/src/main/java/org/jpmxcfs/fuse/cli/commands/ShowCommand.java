@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "Print a past version of a file, or the names in a past directory.",
             "Also finds files that were deleted or renamed since."
         },
-        footer = {"  jpmxcfs show 100 --at=-2h", "  jpmxcfs show storage.cfg --at=4711"})
+        footer = {"  jpmxcfs show 100 --at=-2h", "  jpmxcfs show storage.cfg --at=kqzmtwbr"})
 public final class ShowCommand extends PrintingCommand implements ReadingCommand {
     @Parameters(
             paramLabel = "GUEST|PATH",
