@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -66,6 +67,24 @@ class ObserverServiceIT {
         // then
         assertEquals(before, system.sh(CHECKSUMS));
         assertEquals("active\n", system.sh("systemctl is-active jpmxcfs-observe"));
+
+        // when it is upgraded, first with a wrong option
+        String process = system.sh("systemctl show --value -p MainPID jpmxcfs-observe");
+        system.sh("sed -i s/--history=/--histroy=/ /etc/default/jpmxcfs");
+        String refusal = system.sh("! dpkg --install /shared/jpmxcfs.deb 2>&1");
+        assertTrue(refusal.contains("jpmxcfs-observe.service keeps running"), refusal);
+        assertEquals(process, system.sh("systemctl show --value -p MainPID jpmxcfs-observe"));
+        system.sh("sed -i s/--histroy=/--history=/ /etc/default/jpmxcfs; dpkg --configure -a");
+
+        // then it records when the package has ended
+        assertNotEquals(process, system.sh("systemctl show --value -p MainPID jpmxcfs-observe"));
+        assertEquals("active\n", system.sh("systemctl is-active jpmxcfs-observe"));
+        String advice =
+                system.sh(
+                        "! jpmxcfs mount --web 2>&1 && ! jpmxcfs audit verify /var/lib/pve-cluster 2>&1");
+        assertTrue(
+                advice.matches("(?s).*observe --install.*is in /var/lib/jpmxcfs/observed.*"),
+                advice);
 
         // when it takes the place of pmxcfs
         system.sh("jpmxcfs service install");
