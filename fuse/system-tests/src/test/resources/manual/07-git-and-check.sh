@@ -1,10 +1,12 @@
 # shellcheck shell=bash
-jpmxcfs mount >/dev/null 2>&1
+# shellcheck source=/dev/null
+source "${BASH_SOURCE[0]%/*}/observed-node.sh"
+jpmxcfs observe --install
 git config --global user.name anna
 git config --global user.email anna@example.org
 add_guest 100 web
 add_guest 101 db
-mkdir /etc/pve/firewall
+make_directories /etc/pve/firewall
 echo 'keyboard: de' >/etc/pve/datacenter.cfg
 printf 'openid: sso\n\tclient-id pve\n\tclient-key MadeUpKey123\n' >/etc/pve/domains.cfg
 printf 'vzdump: nightly\n\tschedule 2:00\n\tvmid 100,101\n' >/etc/pve/jobs.cfg

@@ -38,8 +38,8 @@ ip address add "192.168.1.$2/24" dev eth0
 # The namespace began with copies of the mounts of other tests, which `jpmxcfs status` would list.
 findmnt --list --noheadings --output TARGET --types fuse,fuse.jpmxcfs | xargs -r -d '\n' umount -c --lazy || true
 
-# The checkout and Java stay visible, also where they lie below a directory that is emptied here.
-kept=("$checkout" ${JAVA_HOME:+"$JAVA_HOME"})
+# The checkout, Java and pmxcfs stay visible, also where they lie below a directory that is emptied here.
+kept=("$checkout" ${JAVA_HOME:+"$JAVA_HOME"} ${JPMXCFS_PEER:+"${JPMXCFS_PEER%/*}"})
 mount -t tmpfs none /dev/shm
 for index in "${!kept[@]}"; do
     mount --mkdir --bind "${kept[index]}" "/dev/shm/.kept$index"

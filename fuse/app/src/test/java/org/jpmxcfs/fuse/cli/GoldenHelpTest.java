@@ -24,6 +24,8 @@ class GoldenHelpTest {
             `man jpmxcfs-cluster-join`. [What scripts may rely on](compatibility.md) has the exit statuses, and the
             [commands that the help hides](compatibility.md#hidden-commands-and-options).
 
+            Each command has `--help` and `--version`. Where the usage has `--json`, that prints the result for programs.
+
             """;
 
     @Test
@@ -52,7 +54,12 @@ class GoldenHelpTest {
         }
         for (String command : commands) {
             String level = command.contains(" ") ? "###" : "##";
-            String help = CommandRun.of((command + " --help").split(" ")).out();
+            String help =
+                    CommandRun.of((command + " --help").split(" "))
+                            .out()
+                            .replaceAll(
+                                    "(?m)^ +(-h, --help|-V, --version|--json +Print JSON,) .*\n",
+                                    "");
             page.append("\n%s jpmxcfs %s\n\n```text\n%s```\n".formatted(level, command, help));
         }
 

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Types every block of docs/guide/11-replace-pmxcfs.md on a system that systemd has booted, with
+ * Types every block of docs/guide/12-replace-pmxcfs.md on a system that systemd has booted, with
  * the units of Proxmox as far as they start each other. A script stands for pmxcfs: it only shows
  * who has {@code /etc/pve}.
  */
 @Timeout(3_600)
 class FromPmxcfsIT {
-    private static final Path PAGE = Path.of("../../docs/guide/11-replace-pmxcfs.md");
+    private static final Path PAGE = Path.of("../../docs/guide/12-replace-pmxcfs.md");
 
     /** A node of a cluster of one, which pmxcfs serves; its address is on a device of its own. */
     private static final String NODE =

@@ -1,5 +1,8 @@
 package org.jpmxcfs.fuse.it.manual;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -13,19 +16,22 @@ import java.util.regex.Pattern;
  */
 record Example(String machine, String command, int outputStart, List<String> output) {
     static final String FIRST_MACHINE = "node1";
+    static final List<String> ANY_OUTPUT = List.of("...");
 
     private static final Pattern PROMPT = Pattern.compile("([a-z0-9]*)\\$ +(.*)");
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<'?(\\w+)'?");
 
-    /** The examples of a page, in order. */
-    static List<Example> allOf(List<String> page) {
+    /** The examples of a page, in order. In part I, they include the lines of {@code sh} blocks. */
+    static List<Example> allOf(Path file) throws IOException {
+        List<String> page = Files.readAllLines(file);
         List<Example> examples = new ArrayList<>();
-        boolean isInBlock = false;
+        String fence = "```";
         for (int line = 0; line < page.size(); ) {
             if (page.get(line).startsWith("```")) {
-                isInBlock = page.get(line).equals("```console");
-                line++;
-            } else if (isInBlock) {
+                fence = page.get(line++);
+            } else if (fence.equals("```sh") && Pages.isForObserver(file)) {
+                examples.add(new Example(FIRST_MACHINE, page.get(line++), line, ANY_OUTPUT));
+            } else if (fence.equals("```console")) {
                 Example example = at(page, line);
                 examples.add(example);
                 line = example.outputStart + example.output.size();

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 enum Likeness {
     /**
      * Ignores what differs between runs: times, durations, sizes, hashes, tokens, versions, names
-     * of changes.
+     * and numbers of changes.
      */
     ONE_MACHINE(""),
     /** Ignores all numbers too: elections and retries decide which entry gets which index. */
@@ -23,7 +23,8 @@ enum Likeness {
                     + "|\\b(\\d{4}-)?\\d\\d-\\d\\d(T[\\d:.]+(Z|[+-][\\d:]+)?)?"
                     + "|\\b\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?\\b"
                     + "|\\b(\\d[\\d,.]* ?([nµm]?s|min|h|d|B|bytes?|[kKMGT]i?B|%)(?!\\w) ?)+"
-                    + "|\\b[b-df-hj-np-tv-xz]{8}\\b"
+                    + ("|(\\b\\d+ \\(?)?" + ChangeNames.PATTERN)
+                    + "|(undo of |--at=|[Ee]ntries (after |1 to )|--known: )\\d+"
                     + "|\\b(pid|process|process id) \\d+"
                     + "|\\b[0-9a-f]{8}-[0-9a-f-]{27}"
                     + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b";

@@ -14,6 +14,7 @@ class LikenessTest {
                     6  2026-11-22 15:04:05  root | 6 2027-01-02 03:00:59 root | true  | true
                     took 1 min 3 s, 4.2 KiB      | took 12 ms, 900 bytes      | true  | true
                     commit 9107b0f1              | commit 32f0288             | true  | true
+                    17  kqzmtwbr  undo of 9      | 8  bdfhkmnp  undo of 11    | true  | true
                     first ... last               | first, second and last     | true  | true
                     cores: 2                     | cores: 4                   | false | true
                     restored storage.cfg         | restored user.cfg          | false | false

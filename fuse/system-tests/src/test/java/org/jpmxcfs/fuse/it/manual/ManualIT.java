@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Types the {@code console} blocks of each page on fresh machines, and compares the output with the
- * page. CONTRIBUTING.md, "The manual", says how to write them.
+ * page. Part I runs on an observer if {@code JPMXCFS_PEER} names a pmxcfs. CONTRIBUTING.md, "The
+ * manual", says how to write them.
  */
 class ManualIT {
     private static final boolean IS_UPDATE = Boolean.getBoolean("manual.update");
@@ -31,12 +32,16 @@ class ManualIT {
     /** Commands that only look, and may be repeated until a change has reached this node. */
     private static final Pattern LOOKING =
             Pattern.compile(
-                    "(cat|ls|jpmxcfs (status|health|history|diff|show|blame|query|log|cluster"
+                    "(cat|curl|ls|jpmxcfs (status|health|history|diff|show|blame|query|log|cluster"
                             + " status|audit verify))\\b(?! redact)[^>;&]*");
 
     private static final Pattern INVITATION = Pattern.compile("(?m)^\\S{60,}$");
 
+    private static final boolean HAS_PEER = System.getenv("JPMXCFS_PEER") != null;
+
+    private final ChangeNames names = new ChangeNames();
     private String token = "TOKEN";
+    private boolean isMountForObserver; // see observed-node.sh
 
     @Test
     @Tag("short")
@@ -48,10 +53,11 @@ class ManualIT {
     @MethodSource("pagesWithExamples")
     void shouldPrintWhatThePageShows(Path page) throws IOException {
         List<String> lines = Files.readAllLines(page);
-        List<Example> examples = Example.allOf(lines);
+        List<Example> examples = Example.allOf(page);
         assertFalse(examples.isEmpty(), page + " has no example");
         boolean isCluster = examples.stream().map(Example::machine).distinct().count() > 1;
         Likeness likeness = isCluster ? Likeness.CLUSTER : Likeness.ONE_MACHINE;
+        isMountForObserver = Pages.isForObserver(page) && !HAS_PEER;
         Path preparation =
                 Machines.SCRIPTS.resolve(page.getFileName().toString().replace(".md", ".sh"));
 
@@ -59,14 +65,17 @@ class ManualIT {
             int shift = 0;
             for (Example example : examples) {
                 CommandRun run = type(machines, example, likeness);
+                names.learn(String.join("\n", example.output()), run.out());
                 if (isAsShown(run, example, likeness)) {
                     continue;
                 }
-                if (!IS_UPDATE || (run.out().isBlank() && run.status() != 0)) {
+                boolean isSilent =
+                        run.out().isBlank() || example.output().equals(Example.ANY_OUTPUT);
+                if (!IS_UPDATE || (isSilent && run.status() != 0)) {
                     fail(describe(page, example, run));
                 }
                 int start = example.outputStart() + shift;
-                List<String> printed = folded(run.out());
+                List<String> printed = folded(names.toShown(run.out()));
                 lines.subList(start, start + example.output().size()).clear();
                 lines.addAll(start, printed);
                 shift += printed.size() - example.output().size();
@@ -79,8 +88,7 @@ class ManualIT {
         List<Path> pages = new ArrayList<>();
         Pattern wanted = Pattern.compile(System.getProperty("manual.page", ""));
         for (Path page : Pages.manual()) {
-            if (wanted.matcher(page.toString()).find()
-                    && !Example.allOf(Files.readAllLines(page)).isEmpty()) {
+            if (wanted.matcher(page.toString()).find() && !Example.allOf(page).isEmpty()) {
                 pages.add(page);
             }
         }
@@ -91,13 +99,13 @@ class ManualIT {
             throws IOException {
         String quoted = "'" + example.command().replace("'", "'\\''") + "'";
         machines.type(example.machine(), "before " + quoted).requireSuccess();
-        String command = example.command().replaceAll(" TOKEN\\b", " " + token);
+        String command = names.toTyped(example.command()).replaceAll(" TOKEN\\b", " " + token);
         AtomicReference<CommandRun> run = new AtomicReference<>();
         long deadline = System.nanoTime() + SETTLING.toNanos();
         Until.holds(
                 command,
                 () -> {
-                    run.set(withoutProgress(machines.type(example.machine(), command)));
+                    run.set(normalized(machines.type(example.machine(), command)));
                     return isAsShown(run.get(), example, likeness)
                             || !LOOKING.matcher(command).matches()
                             || System.nanoTime() - deadline > 0;
@@ -109,9 +117,15 @@ class ManualIT {
         return run.get();
     }
 
-    /** On a busy machine, a command that waits for the history says so every ten seconds. */
-    private static CommandRun withoutProgress(CommandRun run) {
-        return new CommandRun(run.status(), run.out().replaceAll("(?m)^waiting: .*\n", ""), "");
+    private CommandRun normalized(CommandRun run) {
+        // On a busy machine, a command that waits for the history says so every ten seconds.
+        String out = run.out().replaceAll("(?m)^waiting: .*\n", "");
+        if (isMountForObserver) {
+            out =
+                    out.replace("OK: serving", "OK: recording")
+                            .replace("/var/lib/pve-cluster", "/var/lib/jpmxcfs/observed");
+        }
+        return new CommandRun(run.status(), out, "");
     }
 
     /** A command that fails says why, so its exit status counts only if the page shows nothing. */

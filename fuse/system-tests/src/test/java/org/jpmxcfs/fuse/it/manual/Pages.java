@@ -15,6 +15,11 @@ final class Pages {
 
     private Pages() {}
 
+    /** Whether a page belongs to part I of the guide, whose reader has pmxcfs and an observer. */
+    static boolean isForObserver(Path page) {
+        return page.getFileName().toString().matches("(0\\d|1[01])-.*");
+    }
+
     /** All pages below {@code docs}. */
     static List<Path> manual() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {

@@ -16,13 +16,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The form of the documents; {@link ManualIT} runs their examples. */
 class PagesTest {
+    private static final Path CONTRIBUTING = Pages.README.resolveSibling("CONTRIBUTING.md");
+    private static final Pattern CODE_NAME =
+            Pattern.compile("`[A-Z]\\w+(Test|IT)`|`[0-9a-f]{7,8}`");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
     private static final Pattern SCAFFOLDING = Pattern.compile("\\bPATH=|\\bsleep \\d");
 
     static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>(Pages.manual());
         pages.add(Pages.README);
-        pages.add(Pages.README.resolveSibling("CONTRIBUTING.md"));
+        pages.add(CONTRIBUTING);
         return pages;
     }
 
@@ -57,7 +60,7 @@ class PagesTest {
     @MethodSource("pages")
     void shouldKeepTheScaffoldingOfTestsOutOfExamples(Path page) throws IOException {
         List<String> commands =
-                Example.allOf(Files.readAllLines(page)).stream()
+                Example.allOf(page).stream()
                         .map(Example::command)
                         .filter(SCAFFOLDING.asPredicate())
                         .toList();
@@ -66,11 +69,28 @@ class PagesTest {
     }
 
     @Test
-    void shouldListEveryPageInTheReadme() throws IOException {
+    void shouldKeepTestsAndCommitsOutOfPagesForUsers() throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Path page : Pages.manual()) {
+            if (!page.getParent().endsWith("internals")) {
+                CODE_NAME
+                        .matcher(Files.readString(page))
+                        .results()
+                        .forEach(name -> found.add(page + ": " + name.group()));
+            }
+        }
+
+        assertEquals(List.of(), found);
+    }
+
+    @Test
+    void shouldListEveryPageInTheReadmeOrForContributors() throws IOException {
         List<Path> unlisted = new ArrayList<>(Pages.manual());
         assertFalse(unlisted.isEmpty());
 
-        links(Pages.README).forEach(link -> unlisted.remove(Pages.README.resolveSibling(link)));
+        for (Path index : List.of(Pages.README, CONTRIBUTING)) {
+            links(index).forEach(link -> unlisted.remove(index.resolveSibling(link)));
+        }
 
         assertEquals(List.of(), unlisted);
     }
