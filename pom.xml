@@ -411,6 +411,8 @@
           <configuration>
             <!-- Half of the time the tests wait: for time-outs, processes or the disk. -->
             <forkCount>4</forkCount>
+            <!-- The same order everywhere. It begins the classes that wait longest early, beside those that compute. -->
+            <runOrder>reversealphabetical</runOrder>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

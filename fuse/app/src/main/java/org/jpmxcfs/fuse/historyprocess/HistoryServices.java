@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.git.baseline.BaselineMonitor;
 import org.jpmxcfs.fuse.history.mail.DailyMail;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
 import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.http.api.ApiContext;
@@ -95,7 +96,8 @@ final class HistoryServices {
                 Path.of(settings.options().syslog()),
                 history,
                 daemon::appliedIndex,
-                settings.startIndex());
+                settings.startIndex(),
+                new Subscription());
     }
 
     private WebUi webUi() throws IOException {

@@ -80,7 +80,7 @@ public final class Subscription {
         this(System::nanoTime, InstantSource.system());
     }
 
-    Subscription(LongSupplier nanoTime, InstantSource clock) {
+    public Subscription(LongSupplier nanoTime, InstantSource clock) {
         this.nanoTime = nanoTime;
         this.clock = clock;
     }

@@ -60,7 +60,7 @@ public final class ChangeReporter implements AutoCloseable {
     private final HistoryService history;
     private final LongSupplier appliedIndex;
     private final SentPosition position;
-    private final Subscription subscription = new Subscription();
+    private final Subscription subscription;
     private final BackgroundTask task =
             new BackgroundTask(
                     "syslog",
@@ -82,8 +82,10 @@ public final class ChangeReporter implements AutoCloseable {
             Path socket,
             HistoryService history,
             LongSupplier appliedIndex,
-            long startIndex)
+            long startIndex,
+            Subscription subscription)
             throws IOException {
+        this.subscription = subscription;
         this.nodeName = nodeName;
         this.isForAllNodes = isForAllNodes;
         this.socket = socket.toString();

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +30,8 @@ class ChangeReporterTest {
     private static final Pattern PATH = Pattern.compile(" path=\"([^\"]*)\"");
     private static final String MEMBERS =
             "nodelist {\nnode {\nname: node1\nnodeid: 1\n}\nnode {\nname: node2\nnodeid: 2\n}\n}\n";
+
+    private final AtomicLong skippedNanos = new AtomicLong();
 
     @TempDir private Path directory;
     private Path socket;
@@ -239,9 +244,18 @@ class ChangeReporterTest {
         LongSupplier applied = () -> node.materializer.tree().appliedIndex();
         history = HistoryService.resident(node.data(), applied, index -> true);
         history.start();
+        Subscription subscription =
+                new Subscription(
+                        () -> System.nanoTime() + skippedNanos.get(), InstantSource.system());
         reporter =
                 new ChangeReporter(
-                        "node1", isForAllNodes, socket, history, applied, applied.getAsLong());
+                        "node1",
+                        isForAllNodes,
+                        socket,
+                        history,
+                        applied,
+                        applied.getAsLong(),
+                        subscription);
         reporter.start();
     }
 
@@ -261,14 +275,16 @@ class ChangeReporterTest {
         assertTrue(node.materializer.apply(entry).isDone());
     }
 
-    private static void awaitPaths(LogServer server, String... expected) {
+    private void awaitPaths(LogServer server, String... expected) {
         Until.holds(
                 () -> List.of(expected) + " in " + server.messages(),
                 () -> count(server) >= expected.length);
         assertEquals(List.of(expected), paths(server));
     }
 
-    private static int count(LogServer server) {
+    /** Also skips time, so that a test which waits for messages need not wait for their pause. */
+    private int count(LogServer server) {
+        skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
         return server.messages().size();
     }
 
