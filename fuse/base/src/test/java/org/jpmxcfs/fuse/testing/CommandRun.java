@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * One command that ran to its end.
@@ -23,6 +24,14 @@ import java.util.function.Supplier;
 public record CommandRun(int status, String out, String err) {
     /** Longer than anything takes on a very busy machine: only what hangs is ended by it. */
     public static final Duration LIMIT = Duration.ofMinutes(10);
+
+    private static final Pattern PROGRESS = Pattern.compile("(?m)^waiting: .*\n");
+
+    /** On a busy machine, a command that waits for the history says so every ten seconds. */
+    public CommandRun {
+        out = PROGRESS.matcher(out).replaceAll("");
+        err = PROGRESS.matcher(err).replaceAll("");
+    }
 
     /**
      * Runs a command again until the daemon that it asks answers. On a busy machine that may take

@@ -118,13 +118,13 @@ class ManualIT {
     }
 
     private CommandRun normalized(CommandRun run) {
-        // On a busy machine, a command that waits for the history says so every ten seconds.
-        String out = run.out().replaceAll("(?m)^waiting: .*\n", "");
-        if (isMountForObserver) {
-            out =
-                    out.replace("OK: serving", "OK: recording")
-                            .replace("/var/lib/pve-cluster", "/var/lib/jpmxcfs/observed");
+        if (!isMountForObserver) {
+            return run;
         }
+        String out =
+                run.out()
+                        .replace("OK: serving", "OK: recording")
+                        .replace("/var/lib/pve-cluster", "/var/lib/jpmxcfs/observed");
         return new CommandRun(run.status(), out, "");
     }
 
