@@ -14,12 +14,6 @@ save 2 512 fr
 sleep 2.5
 save 4 512 it
 
-# The reader answers the question.
-jpmxcfs() {
-    [[ $* != 'undo --by'* ]] || set -- "$@" --yes
-    command jpmxcfs "$@"
-}
-
 before() {
     [[ $1 != 'jpmxcfs undo --by'* ]] || task 'ci@pve!agent' qmconfig 103 "edit('qemu-server/103.conf', 'db', 'db2')"
 }

@@ -2,12 +2,3 @@
 # shellcheck source=/dev/null
 source "${BASH_SOURCE[0]%/*}/observed-node.sh"
 jpmxcfs observe --install
-
-# 'watch' does not end by itself.
-jpmxcfs() {
-    if [[ $1 == watch ]]; then
-        timeout 5 jpmxcfs "$@" || (($? == 124))
-    else
-        command jpmxcfs "$@"
-    fi
-}

@@ -11,8 +11,7 @@ until [[ -e $DATA/journal/.audit/chain ]]; do sleep 0.2; done
 before() {
     [[ $1 == *'/mnt/audit/'* ]] || return 0
     mkdir /mnt/audit
-    for node in pve1 pve2 pve3; do cp -a "$DATA" /mnt/audit/$node; done
+    # A temporary file may go while it is copied.
+    until cp -a "$DATA" /mnt/audit/pve1; do rm -rf /mnt/audit/pve1; done
+    cp -a /mnt/audit/pve{1,2} && cp -a /mnt/audit/pve{1,3}
 }
-
-# What the reader types at the question.
-jpmxcfs() { command jpmxcfs "$@" <<<MadeUpPassword; }

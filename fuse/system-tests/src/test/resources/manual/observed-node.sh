@@ -15,6 +15,16 @@ fi
 # The package has tests of its own.
 apt() { :; }
 
+# What the reader does at a terminal: answers a question, or ends a command.
+jpmxcfs() {
+    case $* in
+        'undo --by'*) command jpmxcfs "$@" --yes ;;
+        'history redact'*) command jpmxcfs "$@" <<<MadeUpPassword ;;
+        watch*) timeout 5 jpmxcfs "$@" || (($? == 124)) ;;
+        *) command jpmxcfs "$@" ;;
+    esac
+}
+
 # Creates directories, and gives the observer time to watch them for writers.
 make_directories() {
     mkdir -p "$@"
