@@ -271,21 +271,11 @@ public final class HistoryReader implements AutoCloseable {
             String path, long index, RestorationTarget target, boolean isExact) throws IOException {
         // The view is opened only if a guest is to be overwritten.
         GuestLives lives = (id, entry) -> view().guests().isSame(id, entry);
-        try {
-            return readApart(
-                    past ->
-                            RestorationPlan.of(
-                                    past,
-                                    path,
-                                    Moment.after(index),
-                                    target,
-                                    isExact,
-                                    lives,
-                                    progress));
-        } catch (UserException failed) {
-            suggestLongerPaths(new Subject.OfPath(path));
-            throw failed;
-        }
+        OpenPast.Query<RestorationPlan> planning =
+                past ->
+                        RestorationPlan.of(
+                                past, path, Moment.after(index), target, isExact, lives, progress);
+        return withSuggestion(new Subject.OfPath(path), () -> readApart(planning));
     }
 
     // --- the two sources ------------------------------------------------------------------------
@@ -319,12 +309,22 @@ public final class HistoryReader implements AutoCloseable {
 
     /** As {@link #readPast}, for a query that fails if its subject does not exist. */
     private <T> T readAbout(Subject subject, OpenPast.Query<T> query) throws IOException {
+        return withSuggestion(subject, () -> readPast(query));
+    }
+
+    /** If the reading fails, {@linkplain #suggestLongerPaths suggests} what may have been meant. */
+    private <T> T withSuggestion(Subject subject, Reading<T> reading) throws IOException {
         try {
-            return readPast(query);
+            return reading.run();
         } catch (UserException failed) {
             suggestLongerPaths(subject);
             throw failed;
         }
+    }
+
+    @FunctionalInterface
+    private interface Reading<T> {
+        T run() throws IOException;
     }
 
     /** As {@link #readPast}, for a query that may wait for Proxmox or for the view. */
