@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
@@ -89,14 +88,9 @@ class BusyFileTest {
     }
 
     private List<String> changes() throws IOException {
-        try (HistoryView view = story.view()) {
-            return view
-                    .newest(ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL), 100)
-                    .stream()
-                    .filter(change -> change.head().number() > start)
-                    .map(ChangeWords::inOneLine)
-                    .map(line -> line.replaceFirst("undo of \\w+: ", ""))
-                    .toList();
-        }
+        return story.changesAfter(start).stream()
+                .map(ChangeWords::inOneLine)
+                .map(line -> line.replaceFirst("undo of \\w+: ", ""))
+                .toList();
     }
 }

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -238,6 +240,17 @@ public final class ClusterStory implements AutoCloseable {
 
     public HistoryView view() throws IOException {
         return HistoryView.ofStopped(data, ProgressListener.NONE);
+    }
+
+    /** The changes that end after an entry, oldest first; at most the newest 100. */
+    List<Change> changesAfter(long index) throws IOException {
+        try (HistoryView view = view()) {
+            return view
+                    .newest(ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL), 100)
+                    .stream()
+                    .filter(change -> change.head().number() > index)
+                    .toList();
+        }
     }
 
     @Override

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AutoClose;
@@ -54,13 +53,8 @@ class OpenFileTest {
     }
 
     private List<String> changes() throws IOException {
-        try (HistoryView view = story.view()) {
-            return view
-                    .newest(ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL), 100)
-                    .stream()
-                    .filter(change -> change.head().number() > start)
-                    .map(change -> change.head().author() + " " + ChangeWords.inOneLine(change))
-                    .toList();
-        }
+        return story.changesAfter(start).stream()
+                .map(change -> change.head().author() + " " + ChangeWords.inOneLine(change))
+                .toList();
     }
 }
