@@ -292,6 +292,33 @@ enum SabotageKind {
             ClusterScenario.SILENT_TARGET,
             5),
 
+    EACH_MOVE_WAITS_ANEW(
+            "each move to a lost member waits for a lease",
+            "own rule",
+            "transport.raft.core.Receipts",
+            "leader.hasLost(node, step.nowNanos)",
+            "false",
+            ClusterScenario.LOST_TARGET,
+            1),
+
+    TARGET_LOST_TOO_EARLY(
+            "the leader takes a silent member for lost while that still has quorum",
+            "own rule",
+            "transport.raft.core.Leader",
+            "RaftSettings.LOST_NANOS",
+            "RaftSettings.LEASE_NANOS / 2",
+            ClusterScenario.LOST_TARGET,
+            1),
+
+    STOP_OUTLASTS_A_START(
+            "a member counts as stopped after its next start",
+            "own rule",
+            "transport.raft.core.Leader",
+            "peer.incarnation == stop.incarnation()",
+            "true",
+            ClusterScenario.LOST_TARGET,
+            5),
+
     APPEND_FROM_AN_OLD_TREE(
             "an append gets its offset from a tree that lacks an earlier one",
             "own rule",

@@ -45,6 +45,9 @@ final class Claims {
     /** A message that arrives so long after a commit, and does not know of it, was delayed. */
     private static final long DELAYED_NANOS = 900_000_000;
 
+    /** A node closes a link on which it has heard nothing for so long. */
+    private static final long LINK_NANOS_MAX = 2_500_000_000L;
+
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private record Notice(long committedIndex, long atNanos) {}
@@ -56,6 +59,7 @@ final class Claims {
     private final Deque<Notice> notices = new ArrayDeque<>(); // of the last 10 s
     private final Map<Integer, Long> heardNanos = new HashMap<>(); // by sender
     private long leaderHeardNanos = NEVER;
+    private long deadLinkNanos = NEVER; // the last message of a leader that does not hear it
     private long requiredIndex; // by the newest notice that is older
     private long toldIndex; // the highest of all notices
     private long steppedNanos = NEVER;
@@ -94,6 +98,10 @@ final class Claims {
                 leaderHeardNanos = Math.max(leaderHeardNanos, heard);
                 notices.addLast(new Notice(committed.getAsLong(), heard));
                 toldIndex = Math.max(toldIndex, committed.getAsLong());
+                Claims leader = simulation.node(received.from()).claims();
+                if (now - leader.heardNanos.getOrDefault(node.id(), NEVER) > LINK_NANOS_MAX) {
+                    deadLinkNanos = now;
+                }
             }
         }
         if (node.replica().termState().role() == Role.LEADER) {
@@ -174,6 +182,11 @@ final class Claims {
                 ? leaderHeardNanos > lateNanos
                 : notices.stream()
                         .anyMatch(n -> n.atNanos() > lateNanos && n.committedIndex() < index);
+    }
+
+    /** Whether its lease may rest on a one-way cut, which no real connection survives so long. */
+    boolean hasLeaseFromDeadLink() {
+        return simulation.now() - deadLinkNanos < SILENCE_NANOS_MAX;
     }
 
     void checkReads() {

@@ -70,6 +70,9 @@ public enum ClusterScenario implements LongConsumer {
     /** Guests are moved, some to a member that is cut off. */
     SILENT_TARGET(ClusterScenario::moveToCutOff),
 
+    /** One caller moves many guests to a member that is lost, in each way that it can be. */
+    LOST_TARGET(LostTargets::play),
+
     /** Networks and disks stall for up to 5 s. */
     SHORT_STALLS(Outages::playShort),
 

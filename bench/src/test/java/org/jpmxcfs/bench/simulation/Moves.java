@@ -59,10 +59,28 @@ final class Moves {
         }
         SimulatedNode target = simulation.node(1 + random.nextInt(simulation.nodeCount()));
         if (target != origin) {
-            Move move = new Move(target, origin.claims(), entry.index(), simulation.now());
-            waiting.put(++lastWaitId, move);
-            origin.step(new Input.AwaitApplied(lastWaitId, target.id()));
+            await(origin, target, entry.index());
         }
+    }
+
+    /** Makes moves one after the other, as HA's recovery does; returns how long all have taken. */
+    long playSeries(SimulatedNode origin, SimulatedNode target, int count) {
+        long startNanos = simulation.now();
+        Clients clients = simulation.clients();
+        for (int i = 0; i < count; i++) {
+            long token = clients.submit(origin);
+            simulation.runUntil("a change", WAIT_NANOS_MAX, () -> clients.isAcknowledged(token));
+            long waitId = await(origin, target, origin.state().index());
+            simulation.runUntil("a move", WAIT_NANOS_MAX, () -> !waiting.containsKey(waitId));
+        }
+        return simulation.now() - startNanos;
+    }
+
+    private long await(SimulatedNode origin, SimulatedNode target, long index) {
+        long waitId = ++lastWaitId;
+        waiting.put(waitId, new Move(target, origin.claims(), index, simulation.now()));
+        origin.step(new Input.AwaitApplied(waitId, target.id()));
+        return waitId;
     }
 
     /** A node is about to take a step, in which it may answer a query or regain its quorum. */
@@ -78,7 +96,9 @@ final class Moves {
         Move move = waiting.remove(waitId);
         move.look();
         Violation.unless(
-                move.isSafe || move.target.claims().wasMisledAfter(move.atNanos, move.index),
+                move.isSafe
+                        || move.target.claims().wasMisledAfter(move.atNanos, move.index)
+                        || move.target.claims().hasLeaseFromDeadLink(),
                 "move: entry %d is answered, and node %d claims quorum without it",
                 move.index,
                 move.target.id());

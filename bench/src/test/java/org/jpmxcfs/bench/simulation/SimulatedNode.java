@@ -192,6 +192,14 @@ final class SimulatedNode
         snapshot = null;
     }
 
+    /** An orderly stop: it tells the others. */
+    void stop() {
+        Message last = replica.lastMessage();
+        List<Member> members = replica.members();
+        crash();
+        members.forEach(member -> simulation.network().send(id, member.id(), last));
+    }
+
     /** Gives its journal up for that of the others, as a node does that contradicts the leader. */
     void rejoin() {
         crash();

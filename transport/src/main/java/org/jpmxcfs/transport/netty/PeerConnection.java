@@ -349,6 +349,18 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         return Tls.knowsReceipts(tls());
     }
 
+    /** Whether the version of the peer reads the messages of {@link #needsRelay}. */
+    boolean knowsRelay() {
+        return Tls.knowsRelay(tls());
+    }
+
+    /** Whether an older version would close the connection on this message. */
+    static boolean needsRelay(Message message) {
+        return message instanceof Message.RelayQuery
+                || message instanceof Message.RelayReply
+                || message instanceof Message.Stopped;
+    }
+
     void markAsProbe() {
         isProbe = true;
     }
@@ -373,6 +385,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                 || message instanceof Message.SnapshotReply
                 || message instanceof Message.AppliedQuery
                 || message instanceof Message.AppliedReply
+                || needsRelay(message)
                 || message instanceof Message.CampaignNow;
     }
 

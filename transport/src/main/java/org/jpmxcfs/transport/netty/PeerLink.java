@@ -155,6 +155,7 @@ final class PeerLink {
         incarnation = newest;
         isSinglePath = !fresh.knowsPaths();
         knowsReceipts = fresh.knowsReceipts();
+        links.knowsRelay.put(member.id(), fresh.knowsRelay());
         if (isRestarted) {
             path.detach(fresh); // so that the listener learns of the interruption
             paths.forEach(PeerPath::endOpen);
@@ -192,7 +193,7 @@ final class PeerLink {
             return;
         }
         PeerConnection chosen = firstAnswering();
-        if (chosen == null) {
+        if (chosen == null || (PeerConnection.needsRelay(message) && !chosen.knowsRelay())) {
             return;
         }
         chosen.send(message);

@@ -25,6 +25,9 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 final class Tls implements AutoCloseable {
     static final String PROTOCOL = "TLSv1.3";
 
+    /** The protocol inside TLS of nodes that also relay receipts, and announce their stop. */
+    private static final String WITH_RELAY = "jpmxcfs/8";
+
     /** The protocol inside TLS of nodes that also acknowledge applied entries. */
     private static final String WITH_RECEIPTS = "jpmxcfs/7";
 
@@ -39,7 +42,7 @@ final class Tls implements AutoCloseable {
      * (ALPN, RFC 7301). The oldest has the same frames, and one connection for two nodes.
      */
     private static final List<String> LINK_PROTOCOLS =
-            List.of(WITH_RECEIPTS, WITH_PROBES, WITH_PATHS, "jpmxcfs/4");
+            List.of(WITH_RELAY, WITH_RECEIPTS, WITH_PROBES, WITH_PATHS, "jpmxcfs/4");
 
     private static final int WAITING_MAX = 1024;
     private static final long CLOSE_MILLIS_MAX = 200;
@@ -141,7 +144,12 @@ final class Tls implements AutoCloseable {
     }
 
     static boolean knowsReceipts(SslHandler handler) {
-        return WITH_RECEIPTS.equals(handler.engine().getApplicationProtocol());
+        return knowsRelay(handler)
+                || WITH_RECEIPTS.equals(handler.engine().getApplicationProtocol());
+    }
+
+    static boolean knowsRelay(SslHandler handler) {
+        return WITH_RELAY.equals(handler.engine().getApplicationProtocol());
     }
 
     @Override

@@ -91,6 +91,26 @@ class OtherVersionTest {
         }
     }
 
+    @Test
+    void shouldGetNoMessageOfTheRelayWhichItCannotRead() throws IOException {
+        try (SSLServerSocket server = RawTls.listen(other, "jpmxcfs/7");
+                TestNode one = new TestNode(cluster.identity(1))) {
+            one.connect(memberAt(server.getLocalPort()));
+            try (RawLink older = RawLink.welcomed(server, cluster.id)) {
+                older.read(); // a ping
+
+                one.send(2, new Message.RelayQuery(3, 4, 7));
+                one.send(2, new Message.RelayReply(3, 4, 7));
+                one.send(2, new Message.Stopped(3, 5));
+                one.send(2, new Message.AppliedQuery(3, 7));
+
+                assertEquals(
+                        new Frame.Carried(new Message.AppliedQuery(3, 7)), older.readAfterPings());
+                assertTrue(one.links.lacksRelay(2));
+            }
+        }
+    }
+
     /** Asks node2 for a receipt, and returns what the links answer in its place. */
     private static List<Message> localAnswers(TestNode node) {
         node.send(2, new Message.AppliedQuery(3, 7));

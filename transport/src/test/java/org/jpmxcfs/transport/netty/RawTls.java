@@ -69,8 +69,7 @@ final class RawTls {
         return listen(identity, new String[0]);
     }
 
-    private static SSLServerSocket listen(LinkIdentity identity, String... protocols)
-            throws IOException {
+    static SSLServerSocket listen(LinkIdentity identity, String... protocols) throws IOException {
         SSLServerSocket server =
                 (SSLServerSocket)
                         context(identity)

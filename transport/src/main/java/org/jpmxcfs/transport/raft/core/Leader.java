@@ -3,6 +3,7 @@ package org.jpmxcfs.transport.raft.core;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ final class Leader {
     private final SnapshotSender snapshotSender;
 
     private final Map<Integer, Progress> peers = new TreeMap<>(); // by node id, without this one
+    private final Map<Integer, Message.Stopped> stops = new HashMap<>(); // the newest, by node id
     private boolean active;
     private long openedAt; // index of the entry that opened this leader's term
     private long heartbeatAtNanos;
@@ -539,6 +541,39 @@ final class Leader {
         if (keepAfter > log.mark().index()) {
             log.dropUpTo(keepAfter, step);
         }
+    }
+
+    // --- peers without quorum -------------------------------------------------------------------
+
+    /** A new connection can renew the lease of a peer before that is heard. */
+    void connected(int id, long nowNanos) {
+        Progress peer = peers.get(id);
+        if (peer != null) {
+            peer.connectedNanos = nowNanos;
+        }
+    }
+
+    /** Also while not active: a leader that hands over can stop before its successor leads. */
+    void stopped(int id, Message.Stopped stop) {
+        stops.put(id, stop);
+    }
+
+    /**
+     * Whether a peer has no quorum, and gets none without all that is committed now. Its lease has
+     * run out, or it has stopped in this term: its next start needs this leader to have heard it.
+     */
+    boolean hasLost(int id, long nowNanos) {
+        Progress peer = peers.get(id);
+        if (peer == null) {
+            return false;
+        }
+        Message.Stopped stop = stops.get(id);
+        boolean hasStopped =
+                stop != null
+                        && stop.term() == termState.term()
+                        && (peer.incarnation == 0 || peer.incarnation == stop.incarnation());
+        long silentNanos = Math.min(nowNanos - peer.heardNanos, nowNanos - peer.connectedNanos);
+        return hasStopped || silentNanos >= RaftSettings.LOST_NANOS;
     }
 
     // --- leadership transfer (3.10) -------------------------------------------------------------

@@ -22,6 +22,7 @@ final class Progress {
     long matchIndex; // the journals durably agree up to here
     long nextIndex; // matchIndex < nextIndex
     long heardNanos;
+    long connectedNanos; // the newest connection, or the election
     private long progressNanos; // last progress, or first message in flight
     long incarnation;
     boolean doubtful;
@@ -33,6 +34,7 @@ final class Progress {
     Progress(long nextIndex, long nowNanos) {
         this.nextIndex = nextIndex;
         this.heardNanos = nowNanos;
+        this.connectedNanos = nowNanos;
     }
 
     void setSentCommitted(long index) {

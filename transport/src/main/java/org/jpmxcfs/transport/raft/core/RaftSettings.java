@@ -47,6 +47,12 @@ public record RaftSettings(
      */
     public static final long RECEIPT_NANOS_MAX = LEASE_NANOS + 1000 * NANOS_PER_MILLI;
 
+    /**
+     * Silence after which a leader knows that a peer has no quorum. If only the peer's messages are
+     * lost, the leader renews its lease until it gives up the link, for 2.5 s.
+     */
+    public static final long LOST_NANOS = LEASE_NANOS + 2500 * NANOS_PER_MILLI;
+
     /** How far a node may know itself to be behind before its reads wait. */
     public static final long BEHIND_NANOS_MAX = 1000 * NANOS_PER_MILLI;
 

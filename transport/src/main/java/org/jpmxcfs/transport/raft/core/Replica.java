@@ -66,7 +66,7 @@ public final class Replica {
         leader = new Leader(termState, log, settings, timeouts, arbiter, snapshotSender);
         reconfiguration = new Reconfiguration(termState, log, leader);
         submissions = new Submissions(termState, leader, settings);
-        receipts = new Receipts(termState, log);
+        receipts = new Receipts(termState, log, leader);
     }
 
     /**
@@ -129,6 +129,7 @@ public final class Replica {
             receive(received.from(), received.message(), step);
         } else if (input instanceof Input.Connected connected) {
             submissions.connected(connected.node());
+            leader.connected(connected.node(), step.nowNanos);
         } else if (input instanceof Input.Submitted submitted) {
             submissions.take(submitted.submissions(), step);
         } else if (input instanceof Input.AwaitApplied await) {
@@ -223,6 +224,11 @@ public final class Replica {
         return lease.holdsAt(steppedAtNanos - contact.pausedNanos());
     }
 
+    /** What the other members are to be sent once this replica has ended, and claims no quorum. */
+    public Message.Stopped lastMessage() {
+        return new Message.Stopped(termState.term(), recoveryDoubt.incarnation());
+    }
+
     public TermState termState() {
         return termState;
     }
@@ -247,7 +253,13 @@ public final class Replica {
         if (message instanceof Message.AppliedQuery query) {
             receipts.asked(from, query, isQuorate(), step);
         } else if (message instanceof Message.AppliedReply reply) {
-            receipts.replied(from, reply, step);
+            receipts.confirm(from, reply.index());
+        } else if (message instanceof Message.RelayQuery query) {
+            receipts.relay(from, query, step);
+        } else if (message instanceof Message.RelayReply reply) {
+            receipts.confirm(reply.node(), reply.index());
+        } else if (message instanceof Message.Stopped stop) {
+            leader.stopped(from, stop);
         } else {
             receiveOfRaft(from, message, step);
         }

@@ -186,7 +186,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
 
     /**
      * Sets which other member must have applied a mutation, or be without quorum, before the caller
-     * is answered. That adds 11 s at most.
+     * is answered. That adds 11 s at most, and nothing once the leader has lost that member.
      *
      * @param newTargets gives the node id, or 0 for none; runs in the caller's thread
      */

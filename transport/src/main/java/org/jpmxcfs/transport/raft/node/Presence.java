@@ -19,9 +19,6 @@ public final class Presence {
     private static final long UNLINKED_NANOS_MAX =
             RaftSettings.LEASE_NANOS - TimeUnit.SECONDS.toNanos(2);
 
-    /** Silence after which a member is taken to have no contact with a leader either. */
-    private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final LongSupplier nanoClock;
     private final long startNanos;
     private final Set<Integer> linked = ConcurrentHashMap.newKeySet();
@@ -73,13 +70,13 @@ public final class Presence {
     }
 
     /**
-     * Whether a member may claim quorum. Without a link, this node cannot know: the member may be
-     * or reach a leader, whatever it has announced.
+     * Whether a member may claim quorum, as far as this node's own link to it shows. That is wrong
+     * for one that reaches only the leader, so it is for use where the leader cannot be asked.
      */
     public boolean mayHaveQuorum(int member) {
         return linked.contains(member)
                 ? quorate.contains(member)
-                : silentNanos(member) < GONE_NANOS;
+                : silentNanos(member) < RaftSettings.LEASE_NANOS;
     }
 
     private long silentNanos(int member) {

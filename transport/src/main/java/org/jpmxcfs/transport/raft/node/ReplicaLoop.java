@@ -306,11 +306,7 @@ final class ReplicaLoop {
         if (replica != null) {
             saveCommitted();
         }
-        replica = null;
-        if (refusal == null) {
-            refusal = Refusal.IO_ERROR;
-        }
-        publishQuorum();
+        discardReplica(refusal == null ? Refusal.IO_ERROR : refusal);
         status = status.withTrouble("this node is stopping", appliedIndex);
         answerAll();
         completeTransfer();
@@ -553,12 +549,21 @@ final class ReplicaLoop {
     }
 
     private void dropReplica(Refusal why, String trouble) {
-        replica = null;
-        refusal = why;
-        publishQuorum();
+        discardReplica(why);
         status = status.withTrouble(trouble, appliedIndex);
         answerAll();
         notifyListener();
+    }
+
+    /** Gives up the quorum, and then tells the members, so that no move waits for this node. */
+    private void discardReplica(Refusal why) {
+        Replica ended = replica;
+        replica = null;
+        refusal = why;
+        publishQuorum();
+        if (ended != null && linked != null) {
+            linked.forEach(member -> links.send(member.id(), ended.lastMessage()));
+        }
     }
 
     /** Answers all callers. Submitted requests time out, because others may still order them. */

@@ -130,4 +130,13 @@ public sealed interface Message {
 
     /** Answers {@link AppliedQuery} if the sender has applied that entry, or has no quorum. */
     record AppliedReply(long term, long index) implements Message {}
+
+    /** Asks the leader for the {@link AppliedReply} of a member that the sender may not reach. */
+    record RelayQuery(long term, int node, long index) implements Message {}
+
+    /** Answers {@link RelayQuery} if that member has replied, or is known to have no quorum. */
+    record RelayReply(long term, int node, long index) implements Message {}
+
+    /** The last message of a replica. This incarnation has no quorum, and never gets it again. */
+    record Stopped(long term, long incarnation) implements Message {}
 }

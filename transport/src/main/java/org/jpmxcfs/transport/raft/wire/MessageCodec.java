@@ -44,6 +44,9 @@ public final class MessageCodec {
     private static final byte COMMITTED = 11;
     private static final byte APPLIED_QUERY = 12;
     private static final byte APPLIED_REPLY = 13;
+    private static final byte RELAY_QUERY = 14;
+    private static final byte RELAY_REPLY = 15;
+    private static final byte STOPPED = 16;
 
     private MessageCodec() {}
 
@@ -100,6 +103,12 @@ public final class MessageCodec {
             begin(APPLIED_QUERY, m, out).putLong(m.index());
         } else if (message instanceof Message.AppliedReply m) {
             begin(APPLIED_REPLY, m, out).putLong(m.index());
+        } else if (message instanceof Message.RelayQuery m) {
+            begin(RELAY_QUERY, m, out).putInt(m.node()).putLong(m.index());
+        } else if (message instanceof Message.RelayReply m) {
+            begin(RELAY_REPLY, m, out).putInt(m.node()).putLong(m.index());
+        } else if (message instanceof Message.Stopped m) {
+            begin(STOPPED, m, out).putLong(m.incarnation());
         } else {
             throw new IllegalArgumentException("no form for " + message);
         }
@@ -220,6 +229,9 @@ public final class MessageCodec {
             case COMMITTED -> new Message.Committed(term, number(in));
             case APPLIED_QUERY -> new Message.AppliedQuery(term, number(in));
             case APPLIED_REPLY -> new Message.AppliedReply(term, number(in));
+            case RELAY_QUERY -> new Message.RelayQuery(term, in.getInt(), number(in));
+            case RELAY_REPLY -> new Message.RelayReply(term, in.getInt(), number(in));
+            case STOPPED -> new Message.Stopped(term, in.getLong());
             default -> throw new MalformedException("message of unknown kind " + kind);
         };
     }

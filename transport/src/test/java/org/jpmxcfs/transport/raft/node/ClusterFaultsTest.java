@@ -65,6 +65,25 @@ class ClusterFaultsTest {
     }
 
     @Test
+    void shouldNotWaitALeaseForEachMoveToAMemberThatHasStopped() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 3)) {
+            TestNode target = cluster.follower();
+            int targetId = target.id();
+            target.stop();
+            TestNode mover = cluster.follower();
+            mover.sequencer().setTargets(mutation -> targetId);
+            long startNanos = cluster.network().clock().nanos();
+
+            for (int i = 0; i < 12; i++) {
+                assertTrue(mover.submit("guest" + i).isDone());
+            }
+
+            long waitedNanos = cluster.network().clock().nanos() - startNanos;
+            assertTrue(waitedNanos < RaftSettings.LEASE_NANOS, waitedNanos + " ns");
+        }
+    }
+
+    @Test
     void shouldLoseNothingAcknowledgedOnBadLinks() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             AtomicInteger turn = new AtomicInteger();

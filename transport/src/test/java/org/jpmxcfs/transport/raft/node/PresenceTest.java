@@ -31,10 +31,10 @@ class PresenceTest {
     }
 
     @Test
-    void shouldExpectQuorumOfAMemberForAMinuteBecauseItMayReachTheLeader() {
+    void shouldExpectQuorumOfAMemberForALeaseAfterItsLinkHasEnded() {
         presence.linkChanged(2, false);
 
-        seconds += 59;
+        seconds += 9;
         assertTrue(presence.mayHaveQuorum(2));
         seconds++;
         assertFalse(presence.mayHaveQuorum(2));
@@ -45,7 +45,7 @@ class PresenceTest {
         Presence started = new Presence(() -> TimeUnit.SECONDS.toNanos(seconds));
 
         assertTrue(started.mayHaveQuorum(2));
-        seconds += 60;
+        seconds += 10;
         assertFalse(started.mayHaveQuorum(2));
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class MessageCodecFuzzTest {
     private static final long SEED = TestSeed.get();
     private static final int ROUNDS = 20_000;
-    private static final int KINDS = 13;
+    private static final int KINDS = 16;
 
     private final RandomGenerator random = new SplittableRandom(SEED);
     private final RandomEntries entries = new RandomEntries(random);
@@ -135,6 +135,9 @@ class MessageCodecFuzzTest {
             case 9 -> new Message.Committed(term, number());
             case 10 -> new Message.AppliedQuery(term, number());
             case 11 -> new Message.AppliedReply(term, number());
+            case 12 -> new Message.RelayQuery(term, random.nextInt(), number());
+            case 13 -> new Message.RelayReply(term, random.nextInt(), number());
+            case 14 -> new Message.Stopped(term, random.nextLong());
             default -> new Message.CampaignNow(term);
         };
     }

@@ -241,20 +241,21 @@ public final class ClusterMember extends ClusterOrdering {
 
     /**
      * The member to which a mutation moves a guest, since a migration continues there at once. It
-     * is 0 for other mutations, and for a member that has no quorum or is long gone.
+     * is 0 for other mutations. An older leader does not say which members it has lost, so then it
+     * is also 0 for a member that this node has lost.
      */
     private int targetOf(Mutation mutation) {
         if (!(mutation instanceof Mutation.Rename rename)) {
             return 0;
         }
         String node = nodeOfGuest(rename.from()).isEmpty() ? "" : nodeOfGuest(rename.to());
-        return sequencer.status().members().stream()
+        ClusterStatus status = sequencer.status();
+        boolean isLeaderOlder = links.lacksRelay(status.leader());
+        return status.members().stream()
                 .filter(member -> member.name().equals(node))
                 .mapToInt(Member::id)
-                .filter(
-                        id ->
-                                id != identity.link().nodeId()
-                                        && exchange.reports().mayHaveQuorum(id))
+                .filter(id -> id != identity.link().nodeId())
+                .filter(id -> !isLeaderOlder || exchange.reports().mayHaveQuorum(id))
                 .findFirst()
                 .orElse(0);
     }
