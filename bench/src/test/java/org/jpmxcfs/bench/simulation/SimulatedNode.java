@@ -236,6 +236,7 @@ final class SimulatedNode
     void spare() {
         latencies.values().forEach(Latency::heal);
         diesSoon = false;
+        dies = false; // a slow disk may still hold up the step
         if (isDiskHanging) {
             crash();
         }
@@ -392,7 +393,14 @@ final class SimulatedNode
 
     @Override
     public void stored() {
-        loop.perform(dies ? () -> simulation.die(this) : () -> simulation.oracle().stepped(this));
+        loop.perform(
+                () -> {
+                    if (dies) {
+                        simulation.die(this);
+                    } else {
+                        simulation.oracle().stepped(this);
+                    }
+                });
     }
 
     @Override

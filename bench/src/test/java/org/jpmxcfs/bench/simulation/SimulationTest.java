@@ -54,9 +54,10 @@ class SimulationTest {
      * 32020031430: one in very small parts, which takes longer than an election. 911025405: two
      * requests with one number, as it was chosen before an older copy of the disk had caught up.
      * 2000006844: a standby whose snapshot held entries that all voters had lost with their power.
+     * 2726907685228594856: a simulated crash that a slow disk had delayed beyond the end of faults.
      */
     @ParameterizedTest
-    @ValueSource(longs = {735, 110453, 35754278932L, 221658, 32020031430L, 911025405, 2000006844})
+    @ValueSource(longs = {735, 110453, 35754278932L, 221658, 32020031430L, 911025405, 2000006844, 2726907685228594856L})
     void shouldKeepWhatOnceWasBroken(long seed) {
         Simulation run = Simulation.run(seed);
 
