@@ -1,5 +1,6 @@
 package org.jpmxcfs.materializer.history;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,13 +14,23 @@ import org.jpmxcfs.log.model.Mutation.LogMessage;
  * the cluster log, which members of all versions store and pass on.
  *
  * @param origin id of the node that has made the changes
- * @param client the address that the request came from; empty if it is unknown
+ * @param client the address that the request came from, or {@link #via} a node; empty if unknown
  */
 public record LateAuthor(
         long firstIndex, long lastIndex, int origin, Author by, Source source, String client) {
     private static final int PRIORITY_INFO = 6;
     private static final String ADDRESS = "[0-9a-fA-F:.]{2,45}";
-    private static final Pattern CLIENT = Pattern.compile("^from (" + ADDRESS + "): ");
+    private static final String VIA = "via ";
+    private static final String FORWARDER = VIA + "[A-Za-z0-9._-]{1,64}";
+    private static final Pattern CLIENT =
+            Pattern.compile(
+                    "^(?:from (?="
+                            + ADDRESS
+                            + ": )|(?=via ))("
+                            + ADDRESS
+                            + "|"
+                            + FORWARDER
+                            + "): ");
     private static final Pattern TEXT =
             Pattern.compile(".*\\(entries ([0-9]{1,18}) to ([0-9]{1,18})\\)", Pattern.DOTALL);
 
@@ -56,6 +67,28 @@ public record LateAuthor(
         return text.matches(ADDRESS);
     }
 
+    /** The client of a request that a node has forwarded; empty if its name cannot be stored. */
+    public static String via(String node) {
+        return isForwarded(VIA + node) ? VIA + node : "";
+    }
+
+    public static boolean isForwarded(String client) {
+        return client.matches(FORWARDER);
+    }
+
+    /** A known client for people, such as {@code from 192.0.2.9} or {@code via node1}. */
+    public static String clientWords(String client) {
+        return isForwarded(client) ? client : "from " + client;
+    }
+
+    /** Whether a search names a client: whole, or by a beginning such as {@code 192.0.2.}. */
+    public static boolean isClientFound(String client, String search) {
+        String wanted = search.toLowerCase(Locale.ROOT);
+        String own = client.toLowerCase(Locale.ROOT);
+        return !own.isEmpty()
+                && (own.equals(wanted) || (wanted.matches(".+[.:]") && own.startsWith(wanted)));
+    }
+
     /** The text of a line of the cluster log, for somebody who may not know addresses. */
     public static String withoutClient(String text) {
         return CLIENT.matcher(text).replaceFirst("");
@@ -69,7 +102,7 @@ public record LateAuthor(
     /** Its line, as a node logs it. The entry of the line must have this origin and author. */
     public LogMessage message(String node) {
         String text = "%s (entries %d to %d)".formatted(by.apiRequest(), firstIndex, lastIndex);
-        String from = client.isEmpty() ? "" : "from " + client + ": ";
+        String from = client.isEmpty() ? "" : clientWords(client) + ": ";
         return new LogMessage(
                 PRIORITY_INFO, by.pid(), node, by.apiUser(), source.tag, from + text.strip());
     }

@@ -246,6 +246,7 @@ final class NodeServices extends NodePart {
                                 RequestUsers.ACCESS_LOG,
                                 Names.ofText(config.nodeName()),
                                 storage::tree,
+                                () -> engine.membership().members(),
                                 InstantSource.system(),
                                 (line, by) -> engine.outbox().offer(line, by, 0)));
         users.start();

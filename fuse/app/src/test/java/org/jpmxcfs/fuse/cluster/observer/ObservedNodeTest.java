@@ -179,6 +179,7 @@ class ObservedNodeTest {
                                 directory.resolve("access.log"),
                                 "node1",
                                 node.materializer::tree,
+                                List::of,
                                 clock,
                                 (line, by) -> {}));
 

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.status.MemberList.Member;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -52,6 +53,10 @@ final class ApiNode implements AutoCloseable {
                         accessLog,
                         "node" + id,
                         node.materializer::tree,
+                        () ->
+                                List.of(
+                                        new Member("node1", 1, true, "10.0.0.1"),
+                                        new Member("node2", 2, true, "10.0.0.2")),
                         () -> Instant.ofEpochMilli(nowMillis),
                         (line, by) -> append(id, by, line));
     }

@@ -113,6 +113,7 @@ public final class ObservedNode implements Ordering, Sequencer {
                         RequestUsers.ACCESS_LOG,
                         Names.ofText(nodeName),
                         materializer::tree,
+                        new PeerMembers(mountPoint)::read,
                         InstantSource.system(),
                         this::name);
         this.reports = reports;
@@ -309,9 +310,14 @@ public final class ObservedNode implements Ordering, Sequencer {
         return true;
     }
 
+    /** Syslog stops before this does, and is to have the users of the last changes, too. */
+    @Override
+    public void prepareStop() {
+        exchange.awaitSettled();
+    }
+
     @Override
     public void close() {
-        exchange.awaitSettled();
         try {
             if (notices != null) {
                 notices.close(); // ends the wait of the task

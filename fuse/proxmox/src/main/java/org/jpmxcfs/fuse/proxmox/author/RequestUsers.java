@@ -9,9 +9,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.proxmox.author.RequestMatching.Match;
 import org.jpmxcfs.fuse.proxmox.author.RequestMatching.Step;
+import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.LateAuthor;
@@ -35,6 +37,7 @@ public final class RequestUsers implements AutoCloseable {
     private final AccessLog log;
     private final String node;
     private final Supplier<Tree> tree;
+    private final Supplier<List<MemberList.Member>> members;
     private final InstantSource clock;
     private final BiConsumer<LogMessage, Author> out;
     private final RequestMatching matching = new RequestMatching(); // guarded by this, as the log
@@ -49,17 +52,20 @@ public final class RequestUsers implements AutoCloseable {
     /**
      * Looks for no user before {@link #start}.
      *
+     * @param members of the cluster, with the addresses from which they forward requests
      * @param out adds an entry to the journal
      */
     public RequestUsers(
             Path accessLog,
             String node,
             Supplier<Tree> tree,
+            Supplier<List<MemberList.Member>> members,
             InstantSource clock,
             BiConsumer<LogMessage, Author> out) {
         this.log = new AccessLog(accessLog);
         this.node = node;
         this.tree = tree;
+        this.members = members;
         this.clock = clock;
         this.out = out;
     }
@@ -158,9 +164,22 @@ public final class RequestUsers implements AutoCloseable {
         for (Match match : matches) {
             Author by = match.by();
             LateAuthor late = new LateAuthor(match.firstIndex(), match.lastIndex(), 0, by);
-            out.accept(late.from(match.client()).message(node), by);
+            out.accept(late.from(clientAt(match.client())).message(node), by);
         }
         return isIdle ? BackgroundTask.UNTIL_WOKEN : LOOK_NANOS;
+    }
+
+    /** Proxmox forwards a request to the node of its guest, whose log then lacks the client. */
+    private String clientAt(String address) {
+        if (address.isEmpty()) {
+            return address;
+        }
+        return members.get().stream()
+                .filter(member -> address.equalsIgnoreCase(member.address()))
+                .filter(member -> !Names.ofText(member.name()).equals(node))
+                .findFirst()
+                .map(member -> LateAuthor.via(member.name()))
+                .orElse(address);
     }
 
     private static void report(String reason, Exception failure) {

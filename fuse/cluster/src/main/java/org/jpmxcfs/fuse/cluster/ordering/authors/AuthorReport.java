@@ -35,6 +35,9 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
     /** Marks a claim that only has the address for the next ones. No step has its fingerprints. */
     private static final Author OF_CLIENT = new Author(0, Author.NO_LOGIN, 0, "client");
 
+    /** The same for a forwarding node. Earlier releases refuse a client that is no address. */
+    private static final Author OF_FORWARDER = new Author(0, Author.NO_LOGIN, 0, "forwarder");
+
     /** The status entry, with as many of the newest claims as fit, and without secrets. */
     public byte[] encode() {
         ByteBuffer out =
@@ -49,7 +52,8 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
                             || !claim.hasAuthorOf(previous)
                             || !claim.client().equals(previous.client());
             if (isNew && !claim.client().isEmpty()) {
-                Author address = OF_CLIENT.workingFor(claim.client(), "");
+                Author mark = LateAuthor.isForwarded(claim.client()) ? OF_FORWARDER : OF_CLIENT;
+                Author address = mark.workingFor(claim.client(), "");
                 encodeClaim(
                         new Claim(claim.version(), claim.seconds(), 0, 0, address, 0), true, out);
             }
@@ -74,7 +78,8 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
     }
 
     private static boolean isOfClient(Claim claim) {
-        return claim.by().withoutApiUser().equals(OF_CLIENT);
+        Author mark = claim.by().withoutApiUser();
+        return mark.equals(OF_CLIENT) || mark.equals(OF_FORWARDER);
     }
 
     private static Author withoutSecrets(Author by) {
@@ -114,7 +119,9 @@ public record AuthorReport(boolean isRunning, long version, List<Claim> claims) 
         Author by = isNew ? AuthorCodec.decodeLong(in) : newer.by();
         require(by.isKnown(), "claim without an author");
         String client = isOfClient(newer) ? newer.by().apiUser() : isNew ? "" : newer.client();
-        require(client.isEmpty() || LateAuthor.isAddress(client), "invalid address");
+        require(
+                client.isEmpty() || LateAuthor.isAddress(client) || LateAuthor.isForwarded(client),
+                "invalid address");
         return new Claim(version, seconds, before, after, by, requestEnd, client);
     }
 

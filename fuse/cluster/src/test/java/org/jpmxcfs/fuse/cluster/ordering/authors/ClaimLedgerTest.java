@@ -119,6 +119,20 @@ class ClaimLedgerTest {
     }
 
     @Test
+    void shouldPassOnThatANodeHasForwardedTheRequest() throws Exception {
+        long start = one.stored.lastIndex();
+        one.save(WORKER, "user.cfg", "a");
+        two.read(one);
+
+        LateAuthor named =
+                new LateAuthor(start + 1, start + 3, 1, ALICE).from(LateAuthor.via("node3"));
+        one.append(1, ALICE, named.message("node1"));
+
+        assertEquals("via node3", named.client());
+        assertEquals(List.of(named), two.read(one));
+    }
+
+    @Test
     void shouldNotTakeAClaimForAnotherStepWithTheSameVersion() throws Exception {
         // given a report from a history that the cluster has discarded
         one.isConnected = false;
