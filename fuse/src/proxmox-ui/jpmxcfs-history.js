@@ -23,6 +23,7 @@
   const WIDE_PIXELS = 850; // a narrower grid folds its short columns into the cells of the others
 
   const METHODS = { create: "POST", set: "PUT", delete: "DELETE" };
+  const UNFINISHED = "Older changes were not searched yet; Load Older continues.";
   const ANOTHER_USER = "another user";
   const USER_HINTS = {
     "": "The history does not know who made this change.",
@@ -40,7 +41,7 @@
     ["Storages", "storage,multipath"],
     ["Jobs", "job,replication"],
     ["HA", "ha,ha-group,ha-rule"],
-    ["SDN", "zone,vnet,subnet,sdn-controller,ipam,sdn-dns"],
+    ["SDN", "zone,vnet,subnet,sdn-controller,ipam,sdn-dns,sdn"],
     ["Mappings", "pci-mapping,usb-mapping,dir-mapping"],
     ["Notifications, Metrics", "notification,metric-server"],
     ["Options", "datacenter,node", "node"],
@@ -95,6 +96,10 @@
     return row.changeName ?? row.number;
   }
 
+  function summaryOf(row) {
+    return row.inGap ? `${row.summary} (in a gap: time and author unknown)` : row.summary;
+  }
+
   function nameHtml(row) {
     return `<span class="jpmxcfs-name">${escaped(nameOf(row))}</span>`;
   }
@@ -105,16 +110,17 @@
     const heading = object && `<b>${escaped(object)}:</b> `;
     const details = row.summary && !row.isFoundBySetting ? "jpmxcfs-details" : "";
     const settings = row.settings.length ? `<div class="${details}">${settingsHtml(settingsOf(row))}</div>` : "";
-    const words = (row.summary ?? row.action).split("->").map(escaped).join('<span class="jpmxcfs-arrow">-&gt;</span>');
+    const words = (summaryOf(row) ?? row.action).split("->").map(escaped).join('<span class="jpmxcfs-arrow">-&gt;</span>');
     const summary = `<div class="jpmxcfs-text">${heading}${words}</div>`;
     return `<div class="jpmxcfs-folded">${nameHtml(row)}</div>${summary}${settings}`;
   }
 
   // Proxmox's tooltips take HTML, so they get no text from outside.
   function userHtml(row) {
-    const text = Object.hasOwn(USER_HINTS, row.user) ? USER_HINTS[row.user] : row.client && `from ${row.client}`;
+    const client = row.client && (row.client.startsWith("via ") ? row.client : `from ${row.client}`);
+    const text = Object.hasOwn(USER_HINTS, row.user) ? USER_HINTS[row.user] : client;
     const hint = text ? ` data-qtip="${escaped(text)}"` : "";
-    return `<div class="jpmxcfs-text"${hint}>${escaped(row.user) || "&nbsp;"}</div>`;
+    return `<div class="jpmxcfs-text"${hint}>${escaped(row.inGap ? "unknown" : row.user) || "&nbsp;"}</div>`;
   }
 
   function timeText(seconds) {
@@ -123,7 +129,7 @@
 
   function timeHtml(row) {
     const author = row.user || (row.node && `on ${row.node}`);
-    return `${timeText(row.time)}<div class="jpmxcfs-folded jpmxcfs-text">${escaped(author)}</div>`;
+    return `${row.inGap ? "unknown" : timeText(row.time)}<div class="jpmxcfs-folded jpmxcfs-text">${escaped(author)}</div>`;
   }
 
   function previewHtml(plan) {
@@ -159,8 +165,9 @@
     node: (row) => row.node,
     object: (row) => row.object,
     action: (row) => row.action,
-    summary: (row) => row.summary,
+    summary: summaryOf,
     settings: (row) => row.settings.map((one) => `${one.name}: ${one.before ?? ""} -> ${one.after ?? ""}`).join("\n"),
+    client: (row) => row.client,
   };
 
   // The apostrophe keeps a spreadsheet from running a text as a formula.
@@ -569,7 +576,7 @@
         newestSource = before || count ? newestSource : page.source;
         const more = (row) => ({ source: page.source, isFoundBySetting: !isInHeading(row, parameters.search) });
         changes.push(...page.changes.map((row) => ({ ...row, ...more(row) })));
-        isShort = page.older > VERSION_MARK || (skipsEmpty && !changes.length);
+        isShort = page.older > VERSION_MARK || (skipsEmpty && !changes.some((row) => row.number));
       } while (isShort && page.older && ++count < EMPTY_PAGES_MAX);
       return { ...page, changes };
     }
@@ -613,7 +620,8 @@
         }
       }
       const hasOthers = rows.some((row) => row.user === ANOTHER_USER);
-      showNotes([...(page.notes ?? []), ...(hasOthers ? [USER_HINTS[ANOTHER_USER]] : [])]);
+      const unfinished = older && !rows.some((row) => row.number) ? [UNFINISHED] : [];
+      showNotes([...(page.notes ?? []), ...(hasOthers ? [USER_HINTS[ANOTHER_USER]] : []), ...unfinished]);
       grid.down("#older").setDisabled(!older);
     }
 
@@ -711,7 +719,7 @@
       iconCls: "fa fa-clock-o",
       bufferedRenderer: false,
       store: { fields: ["number", "changeName", "time", "user", "node", "object", "action", "summary", "settings"] },
-      viewConfig: { enableTextSelection: true, emptyText: "No changes", preserveScrollOnRefresh: true },
+      viewConfig: { enableTextSelection: true, emptyText: "No changes to show", preserveScrollOnRefresh: true },
       columns: changeColumns(type === "guest"),
       dockedItems: [
         { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: buttons },

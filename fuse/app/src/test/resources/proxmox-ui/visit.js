@@ -84,6 +84,7 @@
   );
   const text = [{ name: "comment", before: 'a "b",\nGröße 🙂' }];
   const formulas = { ...undoable, user: "=1+1", node: "@n", object: " -2", summary: "\t+3", settings: text };
+  Object.assign(formulas, { client: "via node1", inGap: true });
   await step("CSV of all pages", [page(7, formulas), page(5), page(0, creation)], () => grid.press("save"));
   await step("no CSV after an error", [page(7, formulas), { status: 503, message: "gone" }], () => grid.press("save"));
   await step("datacenter", [{ ...page(0, creation), notes: [HTML] }], () => {

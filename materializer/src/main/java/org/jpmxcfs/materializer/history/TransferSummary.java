@@ -27,15 +27,25 @@ public record TransferSummary(
 
     /** A summary in one line, such as {@code taken from config.db: 2 put, 1 removed}. */
     public String text(NodeNames nodes) {
-        String what =
-                switch (begun.source()) {
-                    case NODE -> "state of node " + nodes.of(begun.node()) + " taken over";
-                    case DATABASE -> "taken from config.db";
-                };
+        return "%s: %d put, %d removed%s".formatted(source(nodes), put, removed, reason());
+    }
+
+    /** The same without the counts of rows, which include those of locks and states. */
+    public String cause(NodeNames nodes) {
+        return source(nodes) + reason();
+    }
+
+    private String source(NodeNames nodes) {
+        return switch (begun.source()) {
+            case NODE -> "state of node " + nodes.of(begun.node()) + " taken over";
+            case DATABASE -> "taken from config.db";
+        };
+    }
+
+    private String reason() {
         boolean isExplained =
                 begun.source() == Transfer.Source.DATABASE && !begun.reason().isEmpty();
-        String reason = isExplained ? "; " + Names.toText(begun.reason()) : "";
-        return "%s: %d put, %d removed%s".formatted(what, put, removed, reason);
+        return isExplained ? "; " + Names.toText(begun.reason()) : "";
     }
 
     /** The changed paths that hold configuration, in order. */

@@ -153,7 +153,7 @@ public record HistoryTab(
         Subject subject = subject(view, user, query);
         ChangeQuery whole = ChangeQuery.of(subject, filter(query, 0));
         PageBounds bounds = new PageBounds(view.coverage(), whole, query.before(), elsewhere);
-        TabRows shown = new TabRows(new AllowList(user, view, node), query);
+        TabRows shown = new TabRows(new AllowList(user, view, node), view.guests(), query);
         Set<ObjectKind> kinds =
                 query.guest() == 0 ? Set.of() : Set.of(ObjectKind.values()); // adds permissions
         long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();

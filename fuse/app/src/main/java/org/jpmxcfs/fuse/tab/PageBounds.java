@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.Coverage.Gap;
 import org.jpmxcfs.fuse.history.view.Coverage.Period;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
+import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 
 /**
  * The part of this node's history that a page may show. It ends at the next gap of which another
@@ -112,35 +113,53 @@ final class PageBounds {
         return reached <= floor + 1 ? next : reached;
     }
 
-    /** The rows of a page with those of its gaps, which no filter but that of time hides. */
+    /**
+     * The rows of a page with those of its gaps, which no filter but that of time hides. Several
+     * gaps that have left no difference on the page share its last row.
+     */
     List<Row> withGaps(List<Row> changes, long reached) {
-        List<Row> rows = new ArrayList<>(changes);
-        int at = 0;
+        List<Gap> inPlace = new ArrayList<>();
+        List<Gap> folded = new ArrayList<>(); // the oldest first
         for (Gap gap : gaps) {
             if ((reached <= floor + 1 || reached <= gap.firstIndex()) && !gap.follows(query)) {
-                while (at < rows.size() && rows.get(at).number() >= gap.firstIndex()) {
-                    at++;
-                }
-                rows.add(at++, rowOf(gap));
+                boolean hasRows = changes.stream().anyMatch(row -> gap.has(row.number()));
+                (hasRows ? inPlace : folded).add(0, gap);
             }
+        }
+        if (folded.size() == 1) {
+            inPlace.add(folded.remove(0));
+        }
+        List<Row> rows = new ArrayList<>(changes);
+        inPlace.sort(Comparator.comparingLong(Gap::firstIndex));
+        for (Gap gap : inPlace) {
+            int at = (int) changes.stream().filter(row -> row.number() >= gap.firstIndex()).count();
+            rows.add(at, rowOf(List.of(gap)));
+        }
+        if (!folded.isEmpty()) {
+            rows.add(rowOf(folded));
         }
         return rows;
     }
 
-    private static Row rowOf(Gap gap) {
+    /** A row of several gaps lists each as a setting. */
+    private static Row rowOf(List<Gap> gaps) {
+        ZoneId zone = ZoneId.systemDefault();
+        List<Setting> each =
+                gaps.stream().map(gap -> new Setting("gap", null, gap.words(zone))).toList();
         return new Row(
                 0,
                 "",
-                gap.timeMillis() / 1_000,
+                gaps.get(0).timeMillis() / 1_000,
                 "",
                 "",
                 Gap.OBJECT,
                 "",
                 "not recorded",
-                gap.words(ZoneId.systemDefault()),
-                List.of(),
+                Coverage.words(gaps, zone),
+                gaps.size() == 1 ? List.of() : each,
                 0,
                 List.of(),
-                "");
+                "",
+                false);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.Blame;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
@@ -50,7 +51,9 @@ public record TabBlame(String source, List<Line> settings) {
                             TabRows.shortened(value),
                             head.map(ChangeHead::number).orElse(0L),
                             head.map(ChangeHead::label).orElse(""),
-                            head.map(TabRows::seconds).orElse(0L),
+                            head.filter(change -> !Coverage.isUnexplained(change))
+                                    .map(TabRows::seconds)
+                                    .orElse(0L),
                             head.map(allowed::author).orElse(""),
                             blame.appliedBy().map(allowed::author).orElse("")));
         }

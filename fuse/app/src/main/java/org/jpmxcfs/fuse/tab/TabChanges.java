@@ -21,7 +21,10 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
      * @param summary in the words of {@code jpmxcfs history}
      * @param guest the id of the guest if the change is an edit of its settings, otherwise 0
      * @param choices the settings to which that undo may be limited
-     * @param client the address of the request; empty if it is unknown, or without Sys.Syslog
+     * @param client the address of the request, or {@code via NODE}; empty if it is unknown, or
+     *     without Sys.Syslog
+     * @param inGap whether it is the difference that a gap has left: its author is unknown, and its
+     *     time only the latest possible one
      */
     public record Row(
             long number,
@@ -36,7 +39,8 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
             List<Setting> settings,
             long guest,
             List<String> choices,
-            String client) {}
+            String client,
+            boolean inGap) {}
 
     /**
      * A changed setting. Of a list, only the items that went and came are given.

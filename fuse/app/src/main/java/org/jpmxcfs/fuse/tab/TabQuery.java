@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import org.jpmxcfs.materializer.history.LateAuthor;
 
 /**
  * Selects the changes of one tab. 0 and the empty text stand for no limit.
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
  * @param before only changes with a lower number
  * @param destroyed only the destructions of guests
  * @param limit how many changes
- * @param search words that must all occur in a row: in its object, summary, name or settings
+ * @param search words that must all occur in a row: in its object, summary, name or settings, or as
+ *     its client
  * @param kinds labels of kinds of objects
  */
 public record TabQuery(
@@ -68,8 +70,13 @@ public record TabQuery(
         }
         return (kinds.isEmpty() || kinds.contains(row.kind()))
                 && (setting.isEmpty() || !row.settings().isEmpty())
-                && Stream.of(search.split("\\s+", -1))
-                        .allMatch(word -> contains(text.toString(), word));
+                && (LateAuthor.isClientFound(row.client(), search.strip())
+                        || Stream.of(search.split("\\s+", -1))
+                                .allMatch(
+                                        word ->
+                                                contains(text.toString(), word)
+                                                        || LateAuthor.isClientFound(
+                                                                row.client(), word)));
     }
 
     boolean wantsUser(String shown) {

@@ -13,12 +13,15 @@ import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.ChosenSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
+import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
@@ -28,7 +31,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
  * Turns changes into the rows of a tab. The filters see only what the user may see: otherwise they
  * would tell what is hidden.
  */
-record TabRows(AllowList allowed, TabQuery query) {
+record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
     private static final String CHANGED = "changed";
     private static final String CREATED = "created";
 
@@ -61,7 +64,7 @@ record TabRows(AllowList allowed, TabQuery query) {
 
         List<Row> rows = new ArrayList<>();
         for (ChangedObject object : allowed.objectsOf(change)) {
-            if (!object.isRoutine() && (!query.destroyed() || object.has(Event.Destroyed.class))) {
+            if (!object.isRoutine() && (!query.destroyed() || isLastOfGuest(head, object))) {
                 rows.add(row(head, object));
             }
         }
@@ -72,6 +75,26 @@ record TabRows(AllowList allowed, TabQuery query) {
             rows.add(row(head, more, "", CHANGED, CHANGED, List.of(), 0, List.of()));
         }
         return rows;
+    }
+
+    /**
+     * A guest that has come back since, as by an undo or with a lost database, is not destroyed.
+     */
+    private boolean isLastOfGuest(ChangeHead head, ChangedObject object) throws IOException {
+        if (!object.has(Event.Destroyed.class)) {
+            return false;
+        }
+        // In a gap, the owner of the file may be the next guest with that id.
+        return guests.withId(object.key().guest().orElse(0)).stream()
+                .flatMapToLong(guest -> guest.endIndex().stream())
+                .anyMatch(end -> head.firstIndex() <= end && end <= head.number());
+    }
+
+    /** Files of SDN without objects, such as the one that is applied, have a kind of their own. */
+    private static String kindOf(ChangedObject object) {
+        boolean isOfSdn =
+                object.key().kind() == ObjectKind.FILE && object.file().path().startsWith("sdn/");
+        return isOfSdn ? "sdn" : object.key().kind().label();
     }
 
     private Row row(ChangeHead head, ChangedObject object) {
@@ -99,15 +122,7 @@ record TabRows(AllowList allowed, TabQuery query) {
         List<String> choices = isUndoable ? ChosenSettings.namesIn(object.sections()) : List.of();
         // Unused disks follow from the others.
         choices = choices.stream().filter(name -> !Disk.isUnused(name)).toList();
-        return row(
-                head,
-                object.label(),
-                object.key().kind().label(),
-                action,
-                summary,
-                settings,
-                guest,
-                choices);
+        return row(head, object.label(), kindOf(object), action, summary, settings, guest, choices);
     }
 
     private Row row(
@@ -132,7 +147,8 @@ record TabRows(AllowList allowed, TabQuery query) {
                 settings,
                 guest,
                 choices,
-                allowed.client(head));
+                allowed.client(head),
+                Coverage.isUnexplained(head));
     }
 
     static long seconds(ChangeHead head) {

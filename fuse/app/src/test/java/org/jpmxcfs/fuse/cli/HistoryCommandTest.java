@@ -353,7 +353,9 @@ class HistoryCommandTest {
         assertEquals(edit, run("history", "--by=987654", "-n", "1").out());
         assertEquals(edit, run("history", "--since=7", "--until=8").out());
         assertEquals(edit, run("history", ON_A, "--since=7", "--until=2024-11-22T15:08:30Z").out());
-        assertEquals("jpmxcfs: no such change\n", run("history", "--by=emacs").err());
+        assertEquals(
+                "jpmxcfs: no such change; changes without a known user are not searched\n",
+                run("history", "--by=emacs").err());
     }
 
     @Test
@@ -555,7 +557,8 @@ class HistoryCommandTest {
         assertTrue(
                 tooOld.matches(".*begins at [\\d: -]{19}: give a later time, or 0 .*\n"), tooOld);
         assertEquals(0, run("diff", ON_A, "--from=0").status());
-        assertTrue(run("history", "nothing").err().contains("nothing in the journal ever"));
+        assertTrue(
+                run("history", "nothing").err().contains("has no guest, path, object or change"));
         assertTrue(run("history", "/nothing").err().contains("is not below a mount"));
         assertTrue(run("diff", ON_A, "--from=9", "--to=8").err().contains("swap the two"));
         CommandRun noTime = run("show", ON_A, "--at=soon");

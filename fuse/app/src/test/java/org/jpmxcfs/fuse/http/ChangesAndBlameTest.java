@@ -127,6 +127,17 @@ class ChangesAndBlameTest {
         assertEquals(400, client.get("/api/v1/blame").statusCode());
     }
 
+    @Test
+    void shouldRefuseSecondsSince1970WithTheWayToWriteThem() throws Exception {
+        for (String question :
+                List.of("changes?since", "changes?until", "history?since", "blame?guest=db&at")) {
+            var answer = client.get("/api/v1/" + question + "=1732287600");
+
+            assertEquals(400, answer.statusCode(), question);
+            assertTrue(answer.body().contains("@1732287600"), answer::body);
+        }
+    }
+
     private static JsonNode setting(JsonNode blame, String label) {
         return blame.findParents("label").stream()
                 .filter(setting -> setting.get("label").asText().equals(label))

@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.history.view.Coverage;
@@ -18,6 +19,8 @@ import org.jpmxcfs.fuse.history.view.Coverage.Period;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,7 +140,8 @@ class TabGapsTest {
         List<String> lines = CommandRun.of("history", data).out().lines().toList();
 
         assertEquals(4, lines.size(), lines::toString);
-        assertTrue(lines.get(3).matches(".* history +not recorded from .* to .*"), lines::toString);
+        assertTrue(
+                lines.get(3).matches("Changes were not recorded from .* to .*"), lines::toString);
         assertEquals(lines, CommandRun.of("history", "-n", "50", data).out().lines().toList());
         assertEquals(
                 2, CommandRun.of("history", "--json", "--objects", data).out().lines().count());
@@ -158,6 +162,100 @@ class TabGapsTest {
                 CommandRun.of("history", "-n", count, "--data-dir=" + story.data.path()).out();
 
         assertEquals(isShown, text.contains("not recorded before"), text);
+    }
+
+    @Test
+    void shouldTellManyGapsWithoutADifferenceOnce() throws IOException {
+        addNode("x");
+        ClusterStory story = nodes.get(0).story();
+        for (int i = 0; i < 14; i++) {
+            story.later(ClusterStory.VIM).cutOff().save("a", "").delete("a").takeOver();
+            story.later(ClusterStory.VIM).save(TabStory.WEB, "cores: " + (i + 1) + "\n");
+        }
+
+        List<Row> rows = page(0, 0, 50, 0, List.of()).changes();
+        List<String> lines = history().out().lines().toList();
+
+        assertEquals(16, rows.size());
+        assertTrue(rows.get(15).summary().startsWith("not recorded in 14 gaps between "));
+        assertEquals(14, rows.get(15).settings().size());
+        assertEquals(17, lines.size());
+        assertTrue(lines.get(16).startsWith("Changes were not recorded in 14 gaps between "));
+        assertEquals(
+                14,
+                history("--all")
+                        .out()
+                        .lines()
+                        .filter(line -> line.contains("not recorded"))
+                        .count());
+        assertEquals("", history("nobody").out(), "below an error");
+        CommandRun empty = history("--setting=memory");
+        assertEquals("", empty.out());
+        assertTrue(empty.err().contains("no such change; changes were not recorded in 14 gaps"));
+    }
+
+    @Test
+    void shouldSayThatTimeAndAuthorOfADifferenceAreUnknown() throws IOException {
+        addNode("x.x");
+
+        List<String> lines = history().out().lines().toList();
+        String patches = history("-p").out();
+
+        assertEquals(5, lines.size(), lines::toString);
+        assertTrue(
+                lines.get(2)
+                        .matches(
+                                ".* unknown +unknown +history +not recorded from .*; state of node 2 taken over"),
+                lines::toString);
+        assertTrue(
+                lines.get(3).matches(".* unknown +unknown +vm 100 +cores 0 -> 1"), lines::toString);
+        assertTrue(
+                patches.matches(
+                        "(?s).*\nnot recorded from [^\n\\\\]*\n\n[^\n]*time and author unknown.*"),
+                patches);
+        assertEquals(
+                List.of(false, true, false, false),
+                page(0, 0, 50, 0, List.of()).changes().stream().map(Row::inGap).toList());
+    }
+
+    @Test
+    void shouldNeitherStartAnewNorListAGuestAsDestroyedAfterALostDatabaseIsBack()
+            throws IOException {
+        addNode("xx");
+        ClusterStory story = nodes.get(0).story();
+        String other = ClusterStory.vm("node1", 101);
+        story.later(ClusterStory.VIM)
+                .save(other, "cores: 1\n")
+                .later(ClusterStory.VIM)
+                .delete(other);
+        story.later(ClusterStory.VIM).cutOff().delete(TabStory.WEB);
+        List<String> directories = List.of("nodes", "nodes/node1", "nodes/node1/qemu-server");
+        for (int i = directories.size() - 1; i >= 0; i--) {
+            story.delete(directories.get(i));
+        }
+        story.takeOver().later(ClusterStory.VIM).cutOff();
+        for (String path : directories) {
+            story.add(new Mutation.MakeDirectory(Location.of(path)));
+        }
+        story.save(TabStory.WEB, "cores: 1\n").takeOver();
+
+        TabUser auditor =
+                TabStory.user("root@pam", "/=Sys.Audit /vms/0=VM.Audit /vms/100=VM.Audit");
+        TabQuery destroyed = new TabQuery(0, "", "", "", 0, 0, 0, true, 50);
+        List<Row> rows = nodes.get(0).tab().changes(auditor, destroyed).changes();
+        List<String> gaps =
+                history().out().lines().filter(line -> line.contains("not recorded")).toList();
+
+        assertEquals(List.of("history", "vm 101"), rows.stream().map(Row::object).toList());
+        assertEquals(1, gaps.size(), gaps::toString);
+        assertTrue(gaps.get(0).contains("not recorded from "), gaps::toString);
+    }
+
+    private CommandRun history(String... options) {
+        String data = "--data-dir=" + nodes.get(0).story().data.path();
+        return CommandRun.of(
+                Stream.concat(Stream.of("history", data), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private static Instant minute(int edit) {

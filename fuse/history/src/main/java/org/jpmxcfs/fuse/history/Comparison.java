@@ -129,7 +129,7 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
         if (!history.knows(path)) {
             throw new UserException(
                     Printable.path(path)
-                            + ": there never was such a file or directory, as far as the journal reaches; see what there is with 'jpmxcfs history .'");
+                            + ": the history has no such file or directory; 'jpmxcfs history -p NAME' also takes a user or storage, and 'jpmxcfs history .' shows what there is");
         }
     }
 

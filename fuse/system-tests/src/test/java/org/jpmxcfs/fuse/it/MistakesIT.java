@@ -69,8 +69,8 @@ class MistakesIT {
                 mistake("replay --to=1 --into=/nodir/x.db", "no directory /nodir", "mkdir -p"),
                 mistake("replay --to=1 --into=DATA", "DATA is not an empty", "name a new"),
                 // What was never there.
-                mistake("diff nothing", "nothing: there never was such a file", "history ."),
-                mistake("history nothing", "nothing in the journal ever", "jpmxcfs history"),
+                mistake("diff nothing", "nothing: the history has no such file", "history ."),
+                mistake("history nothing", "has no guest, path, object", "jpmxcfs history"),
                 mistake(
                         "show storage.cfg --at=99999",
                         "entry 99999",

@@ -13,7 +13,6 @@ import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.TextTable;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeJson;
@@ -99,11 +98,15 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                             one.setBy().map(head -> Long.toString(head.number())).orElse("-"),
                             one.setBy().map(HistoryOutput::name).orElse("-"),
                             one.setBy().map(HistoryOutput::time).orElse("-"),
-                            one.setBy().map(ChangeHead::author).orElse("-"),
+                            one.setBy().map(HistoryOutput::author).orElse("-"),
                             Printable.line(one.label(subject)),
                             Printable.line(one.value())
                                     + one.appliedBy()
-                                            .map(head -> "  (applied by " + head.author() + ")")
+                                            .map(
+                                                    head ->
+                                                            "  (applied by "
+                                                                    + HistoryOutput.author(head)
+                                                                    + ")")
                                             .orElse("")));
         }
         table.print(out);

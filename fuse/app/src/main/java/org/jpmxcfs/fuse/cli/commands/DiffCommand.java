@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -18,7 +20,11 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.view.ChangeContents;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Names;
@@ -43,7 +49,8 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
     @Parameters(
             arity = "0..1",
             paramLabel = "GUEST|PATH",
-            description = NodeHistory.FORMS + " (default: the whole tree).")
+            description =
+                    NodeHistory.FORMS + "; or the name of a change (default: the whole tree).")
     private String path = "/";
 
     @Mixin private NodeDirOption dataDir;
@@ -102,7 +109,7 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
         if (json.isWanted()) {
             Comparison.withMigrations(files).stream().map(this::forPrograms).forEach(json::print);
         } else if (files.isEmpty()) {
-            note("nothing differs");
+            note(isAll ? "nothing differs" : "nothing differs in the configuration");
         } else if (isStat) {
             Facts.printTable(
                     Comparison.withMigrations(files).stream().map(Stat::of).toList(),
@@ -157,11 +164,38 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
                 history -> {
                     Optional<Moment> end = Optional.ofNullable(to);
                     subject = history.subject(path, treePath.name(), history.indexAt(end));
+                    Optional<Change> named =
+                            ChangeName.parse(path).isEmpty() || history.knows(subject)
+                                    ? Optional.empty()
+                                    : history.changeNamed(path);
+                    if (named.isPresent()) {
+                        return filesOf(named.get(), history);
+                    }
                     Predicate<String> files =
                             isAll ? any -> true : ChangeFilter.configurationIn(subject.path());
                     return history.compare(
                                     subject, Optional.ofNullable(from), end, files, Long.MAX_VALUE)
                             .files();
+                });
+    }
+
+    private List<FileDifference> filesOf(Change change, HistoryReader history) throws IOException {
+        if (from != null || to != null) {
+            throw misuse(path + " is one change: leave out --from and --to");
+        }
+        return history.readPast(
+                past -> {
+                    List<FileDifference> files = new ArrayList<>();
+                    ChangeContents.forEach(
+                            past.timeline(),
+                            List.of(change),
+                            history.progress(),
+                            (part, file) -> files.add(file));
+                    files.removeIf(
+                            file ->
+                                    Arrays.equals(file.before(), file.after())
+                                            && file.pathBefore().equals(file.pathAfter()));
+                    return files;
                 });
     }
 

@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -24,12 +26,15 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.PathGlob;
 import org.jpmxcfs.fuse.history.SupersededChange;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.git.ExportScope;
 import org.jpmxcfs.fuse.history.git.FastExport;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
@@ -66,7 +71,9 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Parameters(
             arity = "0..1",
             paramLabel = "GUEST|PATH",
-            description = NodeHistory.FORMS + " (default: the whole tree).")
+            description =
+                    NodeHistory.FORMS
+                            + "; or the name of a change, or of an object such as a user or storage (default: the whole tree).")
     private String path = "/";
 
     @Mixin private NodeDirOption dataDir;
@@ -101,7 +108,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             paramLabel = "TEXT",
             description =
                     "Only changes in which a value with this text came or went, changes of objects"
-                            + " and roles with it in their names, or the change with this name.")
+                            + " and roles with it in their names, the change with this name, or those from this address.")
     private String search;
 
     @Option(
@@ -204,52 +211,115 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                 count == null ? OptionalInt.empty() : OptionalInt.of(Math.max(0, count));
         try (Pager pager = Pager.on(out);
                 ProgressLine progress = reading()) {
-            boolean hasPrinted =
-                    service.read(
-                            progress,
-                            history -> {
-                                ChangeListing listing =
-                                        new ChangeListing(history, progress, pager.out(), newest);
-                                return isByFiles
-                                        ? printSteps(listing, treePath.name())
-                                        : printChanges(listing, treePath.name());
-                            });
-            progress.clear();
-            if (!hasPrinted && !json.isWanted()) {
-                noteNothing();
-            }
+            service.visit(
+                    progress,
+                    history -> {
+                        ChangeListing listing =
+                                new ChangeListing(history, progress, pager.out(), newest);
+                        if (isByFiles) {
+                            printSteps(listing, treePath.name());
+                        } else {
+                            printChanges(listing, treePath.name());
+                        }
+                    });
         }
     }
 
-    private boolean printChanges(ChangeListing listing, String name) throws IOException {
-        HistoryView view = listing.history().view();
+    private void printChanges(ChangeListing listing, String name) throws IOException {
+        HistoryReader history = listing.history();
+        HistoryView view = history.view();
         listing.progress().clear();
-        Subject subject =
-                view.guests()
-                        .subject(
-                                path,
-                                name,
-                                view.changeAt(
-                                        listing.history().resolve(Optional.ofNullable(until))));
+        ChangeFilter filter = filter(history, any -> true);
+        Subject subject = view.guests().subject(path, name, view.changeAt(filter.until()));
         if (subject instanceof Subject.OfGuest of) {
             noteOtherGuests(view.guests().withId(of.guest().path().id()));
         }
-        ChangeQuery query =
-                new ChangeQuery(
-                        subject,
-                        filter(listing.history(), any -> true),
-                        Optional.ofNullable(setting),
-                        Optional.ofNullable(search),
-                        changes.isAll(),
-                        kinds.stream().map(this::kindOf).collect(Collectors.toSet()));
-        boolean hasPrinted =
-                withPatch
-                        ? listing.printPatches(query, withPrivate)
-                        : listing.printChanges(query, json.isWanted());
-        if (!hasPrinted) {
-            listing.requireKnown(subject);
+        ChangeQuery query = query(subject, filter);
+        if (print(listing, query)) {
+            return;
         }
-        return hasPrinted;
+        if (history.knows(subject)) {
+            noteNothing(listing, query);
+        } else {
+            printNamed(listing, subject);
+        }
+    }
+
+    private ChangeQuery query(Subject subject, ChangeFilter filter) {
+        return new ChangeQuery(
+                subject,
+                filter,
+                Optional.ofNullable(setting),
+                Optional.ofNullable(search),
+                Scope.VALUES_AND_CLIENTS,
+                changes.isAll(),
+                kinds.stream().map(this::kindOf).collect(Collectors.toSet()));
+    }
+
+    private boolean print(ChangeListing listing, ChangeQuery query) throws IOException {
+        return withPatch
+                ? listing.printPatches(query, withPrivate)
+                : listing.printChanges(query, json.isWanted());
+    }
+
+    /** Lists what a word stands for that is no guest and no path. */
+    private void printNamed(ChangeListing listing, Subject unknown) throws IOException {
+        HistoryReader history = listing.history();
+        ChangeQuery query = named(history, unknown);
+        listing.progress().clear();
+        if (changes.isBySteps(false)) {
+            throw misuse(
+                    "--steps shows a guest or a path, and %s is neither: leave out --steps"
+                            .formatted(Printable.line(path)));
+        }
+        if (!print(listing, query)) {
+            noteNothing(listing, query);
+        }
+    }
+
+    /** A word stands for an object, else for an author, else for a change. */
+    private ChangeQuery named(HistoryReader history, Subject unknown) throws IOException {
+        HistoryView view = history.view();
+        String word = Printable.line(path);
+        ChangeFilter filter = filter(history, any -> true);
+        ChangeQuery all = query(Subject.OfPath.EVERYTHING, filter);
+        ChangeFilter ofAuthor =
+                new ChangeFilter(filter.since(), filter.until(), Optional.of(path), filter.path());
+        boolean isAuthor =
+                by == null && !view.newest(ChangeQuery.of(all.subject(), ofAuthor), 1).isEmpty();
+        if (view.hasObject(path)) {
+            if (search != null) {
+                throw misuse(
+                        "--search cannot be combined with the name of an object: leave one out");
+            }
+            if (isAuthor) {
+                note("--by=%s lists what this user has changed".formatted(word));
+            }
+            return all.searching(Optional.of(path), Scope.OBJECT_NAMES);
+        }
+        history.suggestLongerPaths(unknown);
+        if (isAuthor) {
+            note("%s is taken for --by=%1$s".formatted(word));
+            return all.withFilter(ofAuthor);
+        }
+        Optional<Change> change = history.changeNamed(path);
+        if (change.isEmpty()) {
+            throw new UserException(
+                    "%s: the history has no guest, path, object or change of that name; try --search=%1$s, or see what there is with 'jpmxcfs history'"
+                            .formatted(word));
+        }
+        if (since != null || until != null) {
+            throw misuse("%s is one change: leave out --since and --until".formatted(word));
+        }
+        long number = change.get().head().number();
+        ChangeQuery one =
+                all.withFilter(
+                        new ChangeFilter(
+                                Optional.of(Moment.after(number - 1)),
+                                Optional.of(Moment.after(number)),
+                                filter.by(),
+                                filter.path()));
+        return ChangeWords.of(change.get()).isEmpty() ? one.includingQuiet() : one;
     }
 
     private ObjectKind kindOf(String label) {
@@ -269,24 +339,33 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         }
     }
 
-    private boolean printSteps(ChangeListing listing, String name) throws IOException {
-        Subject subject = listing.history().subject(path, name, OptionalLong.empty());
+    private void printSteps(ChangeListing listing, String name) throws IOException {
+        HistoryReader history = listing.history();
+        Subject subject = history.subject(path, name, OptionalLong.empty());
+        if (!history.knows(subject)) {
+            printNamed(listing, subject);
+            return;
+        }
         listing.progress().clear();
         if (subject instanceof Subject.OfGuest) {
             note(Printable.line(path) + " is " + Printable.path(subject.path()));
         }
         boolean isJson = json.isWanted();
-        return listing.printSteps(
-                subject,
-                filter(listing.history(), changes.filesIn(subject.path(), isJson)),
-                changes.form(isJson),
-                changes.isBySteps(isJson));
+        ChangeFilter filter = filter(history, changes.filesIn(subject.path(), isJson));
+        if (!listing.printSteps(subject, filter, changes.form(isJson), changes.isBySteps(isJson))
+                && expectsRows()) {
+            long base = history.readPast(past -> past.timeline().baseIndex());
+            note(
+                    nothing()
+                            + " among the steps of the journal"
+                            + (base == 0 ? "" : ", which begins after entry " + base));
+        }
     }
 
     private ChangeFilter filter(HistoryReader history, Predicate<String> files) throws IOException {
         return new ChangeFilter(
-                history.resolve(Optional.ofNullable(since)),
-                history.resolve(Optional.ofNullable(until)),
+                history.bound(Optional.ofNullable(since)),
+                history.bound(Optional.ofNullable(until)),
                 Optional.ofNullable(by),
                 files.and(excluded().negate()));
     }
@@ -299,12 +378,40 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         return left;
     }
 
-    private void noteNothing() {
-        if (until != null || by != null || setting != null || search != null || !kinds.isEmpty()) {
-            note("no such change");
-        } else {
-            note(since == null ? "nothing has changed yet" : "no change since then");
+    /** Says what was not searched, so that an empty listing proves no more than it can. */
+    private void noteNothing(ChangeListing listing, ChangeQuery query) throws IOException {
+        if (!expectsRows()) {
+            return;
         }
+        HistoryReader history = listing.history();
+        List<String> parts = new ArrayList<>(List.of(nothing()));
+        history.view().coverage().caveat(query).ifPresent(parts::add);
+        if (search != null) {
+            parts.add("secrets, comments and files without settings are not searched");
+        }
+        if (by != null) {
+            parts.add("changes without a known user are not searched");
+        }
+        if (!query.withQuiet() && !history.newestChanges(query.includingQuiet(), 1).isEmpty()) {
+            parts.add("--all shows changes of locks, directories or state");
+        }
+        listing.progress().clear();
+        note(String.join("; ", parts));
+    }
+
+    private boolean expectsRows() {
+        return !json.isWanted() && (count == null || count > 0);
+    }
+
+    private String nothing() {
+        boolean isFiltered =
+                Stream.of(until, by, setting, search).anyMatch(Objects::nonNull)
+                        || !kinds.isEmpty()
+                        || !excluded.isEmpty();
+        if (isFiltered) {
+            return "no such change";
+        }
+        return since == null ? "no change is recorded" : "no change since then";
     }
 
     private void listSuperseded() throws IOException {

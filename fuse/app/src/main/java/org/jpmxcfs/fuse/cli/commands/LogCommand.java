@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.history.LogLineJson;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.sqlite.StoredLog;
 import org.jpmxcfs.materializer.views.LogLine;
@@ -99,15 +100,18 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         Optional<String> behind = catchUp(data);
         Path database = DataDirOption.requireDatabase(data).database();
         behind.ifPresent(this::note);
-        if (since != null) {
-            since = NodeHistory.resolve(data, reading(), since);
+        if (since != null && since.asTime().isEmpty()) {
+            since =
+                    NodeHistory.read(data, reading(), history -> history.bound(Optional.of(since)))
+                            .orElseThrow();
         }
         List<LogLine> all = StoredLog.after(-1, database);
         List<LogLine> wanted = all.stream().filter(this::isWanted).toList();
         print(wanted.subList(Math.max(0, wanted.size() - Math.max(0, count)), wanted.size()));
         if (wanted.isEmpty() && !follow && !json.isWanted()) {
             boolean isAll = since == null && priority == null && pattern == null;
-            note("the cluster log has no line" + (isAll ? "" : " of that kind"));
+            String searched = " of that kind among its last " + Plural.of(all.size(), "line");
+            note("the cluster log has no line" + (isAll || all.isEmpty() ? "" : searched));
         }
         long last = lastOf(all, 0);
         while (follow && !out.checkError()) {

@@ -188,7 +188,8 @@ public final class RestoreCommand extends PrintingCommand {
                         });
         if (changes.isEmpty()) {
             throw new UserException(
-                    Printable.path(treePath.name()) + ": nothing in the journal ever changed it");
+                    Printable.path(treePath.name())
+                            + ": the history has no change of such a file or guest; 'jpmxcfs history NAME' also takes a user or storage, and names the gaps");
         }
         HistoryOutput output =
                 new HistoryOutput(out, false, ChangeWords::atLeastOne, RemovedVersions.none());

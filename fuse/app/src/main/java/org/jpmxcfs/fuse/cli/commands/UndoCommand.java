@@ -166,8 +166,11 @@ public final class UndoCommand extends PrintingCommand {
             HistoryReader history, Optional<Moment> change, String treePath) throws IOException {
         if (change.isEmpty()) {
             ChangeFilter filter =
-                    new ChangeFilter(
-                            history.resolve(since), history.resolve(until), by, any -> true);
+                    new ChangeFilter(history.bound(since), history.bound(until), by, any -> true);
+            history.view()
+                    .coverage()
+                    .caveat(ChangeQuery.of(Subject.OfPath.EVERYTHING, filter))
+                    .ifPresent(this::note);
             return undo -> undo.ofAll(filter);
         }
         long number = history.numberOf(change.get());

@@ -3,12 +3,14 @@ package org.jpmxcfs.fuse.cli.text;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.audit.RedactedEntries.Redacted;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
@@ -17,6 +19,7 @@ import org.jpmxcfs.fuse.history.view.ChangeJson;
 import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.materializer.history.LateAuthor;
 
 /**
  * Prints changes of objects: a table with a row for each object, or a JSON object for each change.
@@ -25,13 +28,15 @@ public final class HistoryOutput {
     /** Changes to print at once, in aligned columns. */
     private static final int CHANGES_MAX = 4 << 10;
 
+    private static final String UNKNOWN = "unknown";
+    private static final String TREE = "tree";
+
     private final PrintWriter out;
     private final boolean isJson;
     private final Function<Change, List<Line>> words;
     private final RemovedVersions removed;
     private final TextTable table = new TextTable("CHANGE", "NAME", "TIME", "BY", "OBJECT", "WHAT");
     private long count;
-    private boolean hasGap;
 
     public HistoryOutput(
             PrintWriter out,
@@ -46,6 +51,11 @@ public final class HistoryOutput {
 
     /** Adds a change. Returns false once nobody reads the output, as after {@code | head}. */
     public boolean add(Change change) {
+        return add(change, Optional.empty());
+    }
+
+    /** The same for a change that may be the first one shown of a gap, and then tells that gap. */
+    public boolean add(Change change, Optional<Coverage.Gap> gap) {
         ChangeHead head = change.head();
         Optional<String> removal =
                 change.files().stream()
@@ -68,13 +78,13 @@ public final class HistoryOutput {
             out.println(json);
         } else {
             String note = removal.map(text -> "  (content removed " + text + ")").orElse("");
-            for (Line line : words.apply(change)) {
+            for (Line line : lines(change, gap)) {
                 table.add(
                         List.of(
                                 Long.toString(head.number()),
                                 name(head),
                                 time(head),
-                                head.author(),
+                                author(head),
                                 line.object(),
                                 line.what() + note));
             }
@@ -87,17 +97,25 @@ public final class HistoryOutput {
         return !out.checkError();
     }
 
-    /** Adds the row of a gap to the table. */
-    public void add(Coverage.Gap gap) {
-        String time = ChangeOutput.shortTime(gap.timeMillis());
-        String what = gap.words(ZoneId.systemDefault());
-        table.add(List.of("-", "-", time, "-", Coverage.Gap.OBJECT, what));
-        hasGap = true;
+    /** The line of a gap takes the place of that which says why the tree was replaced. */
+    private List<Line> lines(Change change, Optional<Coverage.Gap> gap) {
+        List<Line> lines = new ArrayList<>(words.apply(change));
+        ChangeHead head = change.head();
+        if (gap.isPresent()) {
+            String why = Printable.line(head.takeover().orElse(""));
+            lines.removeIf(line -> line.object().equals(TREE));
+            boolean isTold = lines.stream().anyMatch(line -> line.what().endsWith(why));
+            String what = gap.get().words(ZoneId.systemDefault()) + (isTold ? "" : "; " + why);
+            lines.add(0, new Line(Coverage.Gap.OBJECT, what));
+        } else if (head.by().isKnown() && lines.size() > 1) {
+            lines.removeIf(line -> line.object().equals(TREE));
+        }
+        return lines;
     }
 
     /** Prints what is left. Returns whether there was any change. */
     public boolean finish() {
-        if ((count > 0 || hasGap) && !isJson) {
+        if (count > 0 && !isJson) {
             table.print(out);
         }
         return count > 0;
@@ -106,13 +124,22 @@ public final class HistoryOutput {
     /** One line above the difference of a file. */
     public static String heading(Change change) {
         ChangeHead head = change.head();
-        return "%d  %s  %s  %s on %s  %s"
+        String made =
+                Coverage.isUnexplained(head)
+                        ? "time and author unknown"
+                        : "%s  %s on %s%s"
+                                .formatted(
+                                        Facts.timeOfMillis(head.timeMillis()),
+                                        head.by().isKnown() ? head.author() : AuthorText.UNKNOWN,
+                                        head.node(),
+                                        head.client().isEmpty()
+                                                ? ""
+                                                : " " + LateAuthor.clientWords(head.client()));
+        return "%d  %s  %s  %s"
                 .formatted(
                         head.number(),
                         name(head),
-                        Facts.timeOfMillis(head.timeMillis()),
-                        head.by().isKnown() ? head.author() : AuthorText.UNKNOWN,
-                        head.node() + (head.client().isEmpty() ? "" : " from " + head.client()),
+                        made,
                         ChangeWords.atLeastOne(change).stream()
                                 .map(Line::toString)
                                 .collect(Collectors.joining("; ")));
@@ -129,6 +156,10 @@ public final class HistoryOutput {
     }
 
     public static String time(ChangeHead head) {
-        return ChangeOutput.shortTime(head.timeMillis());
+        return Coverage.isUnexplained(head) ? UNKNOWN : ChangeOutput.shortTime(head.timeMillis());
+    }
+
+    public static String author(ChangeHead head) {
+        return Coverage.isUnexplained(head) ? UNKNOWN : head.author();
     }
 }

@@ -11,6 +11,7 @@ import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -57,6 +58,8 @@ public record ApiContext(
             return history.read(ANSWER_WITHIN, query);
         } catch (HistoryUnavailableException unavailable) {
             throw Problem.of(503, unavailable.getMessage());
+        } catch (BeyondHistoryException mistaken) {
+            throw Problem.of(400, mistaken.getMessage());
         } catch (UserException outOfReach) {
             throw Problem.of(404, outOfReach.getMessage());
         }

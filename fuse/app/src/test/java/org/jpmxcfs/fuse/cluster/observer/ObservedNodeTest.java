@@ -338,11 +338,10 @@ class ObservedNodeTest {
         begin();
 
         // then
-        List<String> gaps =
-                history().lines().filter(line -> line.matches(".* [12] put.*")).toList();
+        List<String> gaps = history().lines().filter(line -> line.contains("config.db")).toList();
         assertEquals(1, gaps.size(), gaps::toString);
-        assertTrue(gaps.get(0).matches(".* - +tree +replaced, .*"), gaps::toString);
-        assertTrue(history().matches("(?s).* user bob@pve +created\n"), history());
+        assertTrue(gaps.get(0).matches(".* unknown +history +not recorded .*"), gaps::toString);
+        assertTrue(history().matches("(?s).* user bob@pve +created\n.*"), history());
         assertTrue(history("user.cfg", "-p", "-n", "1").contains("+user:bob@pve:"));
         assertTrue(history("-p").contains("+user:bob@pve:"));
         assertFalse(history("-p").contains("manager_status"));

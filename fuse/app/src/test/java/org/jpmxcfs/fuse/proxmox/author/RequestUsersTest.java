@@ -261,13 +261,34 @@ class RequestUsersTest {
         node.pass(5_000);
 
         // then
-        List<String> clients = new ArrayList<>();
-        for (String line : node.history("--json", "--objects")) {
-            clients.add(JsonMapper.builder().build().readTree(line).path("client").asText());
-        }
-        assertEquals(List.of("10.0.0.9", "fd00::7", ""), clients);
+        assertEquals(List.of("10.0.0.9", "fd00::7", ""), clients("--objects"));
         assertEquals("ann bob ann", users());
         assertTrue(node.history("--json").get(1).contains("\"update VM 1\""));
+    }
+
+    @Test
+    void shouldNotTakeAForwardingNodeForTheClient() throws IOException {
+        // when
+        for (String address : List.of("10.0.0.2", "10.0.0.1", "10.0.0.21")) {
+            save(1);
+            node.log(line("ann").replace("10.0.0.9", address));
+            node.pass(5_000);
+        }
+
+        // then
+        assertEquals(List.of("via node2", "10.0.0.1", "10.0.0.21"), clients("--objects"));
+        assertEquals(List.of("via node2"), clients("--search=via node2"));
+        assertEquals(List.of("10.0.0.1", "10.0.0.21"), clients("--search=10.0.0."));
+        assertEquals(List.of(), clients("--search=10.0.0.2"));
+        assertTrue(node.history("-p").get(0).contains(" via node2  "));
+    }
+
+    private List<String> clients(String option) throws IOException {
+        List<String> clients = new ArrayList<>();
+        for (String line : node.history("--json", option)) {
+            clients.add(JsonMapper.builder().build().readTree(line).path("client").asText());
+        }
+        return clients;
     }
 
     private void save(int worker) {

@@ -29,11 +29,13 @@ import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.QueryViews;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.LiveHistory;
+import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
@@ -94,6 +96,21 @@ public final class HistoryReader implements AutoCloseable {
         return moment.isPresent() ? Optional.of(resolve(moment.get())) : moment;
     }
 
+    /**
+     * As {@link #resolve}, for the start or end of a selection. A number beyond the journal is
+     * refused: it is mostly meant as a time, and would select nothing or everything.
+     */
+    public Optional<Moment> bound(Optional<Moment> moment) throws IOException {
+        long number = moment.map(Moment::asIndex).orElse(OptionalLong.empty()).orElse(0);
+        if (number > (view == null ? 0 : view.lastIndex())) {
+            long last = readPast(past -> past.timeline().lastIndex());
+            if (number > last) {
+                throw new BeyondHistoryException(number, last);
+            }
+        }
+        return resolve(moment);
+    }
+
     /** The number of a change that {@link Moment#parseChange} has read. */
     public long numberOf(Moment change) throws IOException {
         return resolve(change).asIndex().orElseThrow();
@@ -104,6 +121,25 @@ public final class HistoryReader implements AutoCloseable {
         return GuestFinder.mayName(word)
                 ? view().guests().subject(word, path, index)
                 : new Subject.OfPath(path);
+    }
+
+    /** Whether a subject is a guest, or a path that has changed or is older than the history. */
+    public boolean knows(Subject subject) throws IOException {
+        String path = subject.path();
+        return subject instanceof Subject.OfGuest
+                || path.isEmpty()
+                || readSteps(steps -> steps.knows(path))
+                || readPast(
+                        past ->
+                                new PastFiles(past.timeline(), progress)
+                                        .underAnyName(path, past.timeline().baseIndex())
+                                        .isPresent());
+    }
+
+    /** The change that a word names; empty if it has not the form of a name. */
+    public Optional<Change> changeNamed(String word) throws IOException {
+        Optional<ChangeName> name = ChangeName.parse(word);
+        return name.isEmpty() ? Optional.empty() : view().unabridged(view().numberOf(name.get()));
     }
 
     /** Fails with a suggestion if nothing has changed a path, and longer paths end with it. */

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -20,11 +21,11 @@ import org.jpmxcfs.log.model.Author;
 /**
  * Follows the changes of the view, and delivers each one whole, once it is closed.
  *
- * <p>A change is closed two seconds after its last step, or four if its author or its user is not
- * known yet. A change that has locked a guest for a task is <i>held</i> instead: later changes pass
- * it, and it is delivered when the task has ended. So a destruction that takes a minute to free its
- * disks is one change, and delays no other. A task that pauses without such a lock is delivered
- * again when it continues, with the same first index and a later number.
+ * <p>A change is closed two seconds after its last step, or four if its author, user or client is
+ * not known yet. A change that has locked a guest for a task is <i>held</i> instead: later changes
+ * pass it, and it is delivered when the task has ended. So a destruction that takes a minute to
+ * free its disks is one change, and delays no other. A task that pauses without such a lock is
+ * delivered again when it continues, with the same first index and a later number.
  *
  * <p>There is one rule for a slow subscriber: nothing is buffered for it. It keeps a {@link
  * Position}, the changes wait in the view, and a {@link Gap} names what retention has deleted
@@ -187,8 +188,7 @@ public final class Subscription {
                     change -> changes.add(change) && changes.size() < BATCH_CHANGES_MAX);
             for (Change change : changes) {
                 long number = change.head().number();
-                Author by = change.head().by();
-                if ((by.awaitsUser() || !by.isKnown()) && number > namedIndex) {
+                if (isIncomplete(change.head()) && number > namedIndex) {
                     return;
                 }
                 index = number;
@@ -201,6 +201,13 @@ public final class Subscription {
             if (changes.size() < BATCH_CHANGES_MAX) {
                 index = Math.max(index, last);
             }
+        }
+
+        private boolean isIncomplete(ChangeHead head) {
+            Author by = head.by();
+            return !by.isKnown()
+                    || by.awaitsUser()
+                    || (by.isApiWorker() && head.client().isEmpty());
         }
 
         /** A change from a clock that is far ahead is not held: its time might never be over. */

@@ -110,6 +110,9 @@ record ChangeMessage(String nodeName, long pid, boolean isForJournal, List<Cover
             author.put("apiRequest", Disclosure.HARMLESS.ofRequest(request));
         }
         head.name().ifPresent(name -> first.put("changeName", name.toString()));
+        if (!head.client().isEmpty()) {
+            first.put("client", head.client());
+        }
         StringBuilder data = new StringBuilder(element("change", first));
         for (int i = 1; i < saves.size(); i++) {
             data.append(
@@ -117,7 +120,8 @@ record ChangeMessage(String nodeName, long pid, boolean isForJournal, List<Cover
                             "file" + (i + 1),
                             PathChangeJson.of(saves.get(i), nodes).retain(FILE_FIELDS)));
         }
-        String by = head.by().isKnown() ? " by " + head.author() : "";
+        String unknown = Coverage.isUnexplained(head) ? " (time and author unknown)" : "";
+        String by = head.by().isKnown() ? " by " + head.author() : unknown;
         String text = shortened(words(change.withHarmlessValues())) + by;
         return header(SEVERITY_NOTICE, head.timeMillis(), "change") + data + " " + text;
     }

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  * @param setting the name of a setting, in which {@code *} stands for anything
  * @param search a text, in upper or lower case, in a value that came or went, or in the name of an
  *     object or role; or the name of a change
+ * @param scope where the search looks
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks
  * @param kinds of objects; empty for all. If they include permissions, a guest also has those that
  *     were granted on it.
@@ -25,8 +26,18 @@ public record ChangeQuery(
         ChangeFilter filter,
         Optional<String> setting,
         Optional<String> search,
+        Scope scope,
         boolean withQuiet,
         Set<ObjectKind> kinds) {
+    /** Where a search looks. */
+    public enum Scope {
+        /** Values, and parts of names. */
+        VALUES,
+        /** Also the addresses of clients, which only root may learn from a search. */
+        VALUES_AND_CLIENTS,
+        /** Only whole names of objects. A user's name also finds its tokens and permissions. */
+        OBJECT_NAMES
+    }
 
     /** A query for objects of all kinds. */
     public ChangeQuery(
@@ -35,11 +46,24 @@ public record ChangeQuery(
             Optional<String> setting,
             Optional<String> search,
             boolean withQuiet) {
-        this(subject, filter, setting, search, withQuiet, Set.of());
+        this(subject, filter, setting, search, Scope.VALUES, withQuiet, Set.of());
     }
 
     public ChangeQuery ofKinds(Set<ObjectKind> only) {
-        return new ChangeQuery(subject, filter, setting, search, withQuiet, only);
+        return new ChangeQuery(subject, filter, setting, search, scope, withQuiet, only);
+    }
+
+    public ChangeQuery searching(Optional<String> text, Scope where) {
+        return new ChangeQuery(subject, filter, setting, text, where, withQuiet, kinds);
+    }
+
+    public ChangeQuery withFilter(ChangeFilter other) {
+        return new ChangeQuery(subject, other, setting, search, scope, withQuiet, kinds);
+    }
+
+    /** The same with the changes that have no words. */
+    public ChangeQuery includingQuiet() {
+        return new ChangeQuery(subject, filter, setting, search, scope, true, kinds);
     }
 
     public static ChangeQuery of(Subject subject, ChangeFilter filter) {
@@ -65,6 +89,9 @@ public record ChangeQuery(
 
     /** The words for a change that this query has found. */
     public List<ChangeWords.Line> words(Change change) {
+        if (scope == Scope.OBJECT_NAMES && setting.isEmpty()) {
+            return withQuiet ? ChangeWords.withQuiet(change) : ChangeWords.atLeastOne(change);
+        }
         if (isBySetting()) {
             return ChangeWords.bySetting(change);
         }

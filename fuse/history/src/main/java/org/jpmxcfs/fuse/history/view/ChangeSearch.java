@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.history.change.EntryFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -29,6 +30,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -133,7 +135,10 @@ final class ChangeSearch {
 
     private Change read(ChangeReader from, ChangeHead head) throws IOException {
         return from.change(
-                head, this::mayBeWanted, file -> narrowed(head, file), query.isBySetting());
+                head,
+                file -> mayBeWanted(head, file),
+                file -> narrowed(head, file),
+                query.isBySetting());
     }
 
     // --- what SQL selects -----------------------------------------------------------------------
@@ -273,12 +278,14 @@ final class ChangeSearch {
                         UNION ALL SELECT change FROM edits WHERE key IN (SELECT id FROM keys WHERE name LIKE ?1)
                         UNION ALL SELECT change FROM files WHERE path IN (
                             SELECT id FROM paths WHERE path GLOB 'priv/*' OR 'file ' || path LIKE ?1)
+                        UNION ALL SELECT id FROM change_log WHERE ?4 AND client LIKE ?1
                         UNION ALL SELECT change FROM steps WHERE name = ?2 LIMIT ?3"""
                                 .formatted(OF_OBJECTS),
                         row -> row.number(1),
                         searchPattern(),
                         query.search().flatMap(ChangeName::parse).map(ChangeName::code).orElse(-1L),
-                        IDS_MAX);
+                        IDS_MAX,
+                        query.scope() == Scope.VALUES_AND_CLIENTS ? 1 : 0);
         if (ids.size() < IDS_MAX) {
             whereIdIn("SELECT value FROM json_each(?)", ids.toString());
         }
@@ -377,10 +384,11 @@ final class ChangeSearch {
     }
 
     /** Whether a file is worth reading its objects. Those that depend on a guest tell more. */
-    private boolean mayBeWanted(ChangedFile file) throws IOException {
+    private boolean mayBeWanted(ChangeHead head, ChangedFile file) throws IOException {
         GuestPath guest = GuestPath.parse(file.path());
         if (guest != null
-                && query.search().filter(text -> ChangeName.parse(text).isEmpty()).isPresent()
+                && query.search().isPresent()
+                && !isSearched(head)
                 && !searchedObjects().contains(Long.toString(guest.id()))) {
             return false;
         }
@@ -479,10 +487,7 @@ final class ChangeSearch {
     }
 
     private Optional<ChangedFile> ofSettings(ChangeHead head, ChangedFile file) {
-        Predicate<ObjectKey> isNamed =
-                key ->
-                        query.search().equals(Optional.of(head.label()))
-                                || isSearched(key.withSection("").toString());
+        Predicate<ObjectKey> isNamed = key -> isSearched(head) || isSearched(key.withSection(""));
         if (file.objects().isEmpty() && setting.isEmpty() && !file.isDirectory()) {
             return standingFor(head, file, isNamed);
         }
@@ -509,7 +514,52 @@ final class ChangeSearch {
         return file.withOnly(objects);
     }
 
+    /** Whether the search is for a change as a whole. */
+    private boolean isSearched(ChangeHead head) {
+        String text = query.search().orElse("");
+        return query.scope() != Scope.OBJECT_NAMES
+                && (text.equals(head.label())
+                        || (query.scope() == Scope.VALUES_AND_CLIENTS
+                                && LateAuthor.isClientFound(head.client(), text)));
+    }
+
+    private boolean isSearched(ObjectKey key) {
+        return query.scope() == Scope.OBJECT_NAMES
+                ? isCalled(key, query.search().orElseThrow())
+                : isSearched(key.toString());
+    }
+
+    /**
+     * The name of a permission is its path and its holder; that of a token begins with its user.
+     */
+    private static boolean isCalled(ObjectKey key, String word) {
+        return key.toString().equals(word)
+                || key.name().equals(word)
+                || Stream.of(key.name().split(" ", -1))
+                        .anyMatch(
+                                part ->
+                                        part.equals(word)
+                                                || part.equals("@" + word)
+                                                || part.startsWith(word + "!"));
+    }
+
+    /** See {@link HistoryView#hasObject}. */
+    static boolean hasObject(DerivedDatabase database, String word) throws IOException {
+        return database
+                .list(
+                        "SELECT kind, name FROM objects WHERE kind != 'file' AND instr(kind || ' ' || name, ?)",
+                        row ->
+                                new ObjectKey(
+                                        ObjectKind.ofLabel(row.text(1)).orElseThrow(), row.text(2)),
+                        word)
+                .stream()
+                .anyMatch(key -> isCalled(key, word));
+    }
+
     private boolean isSearched(ObjectKind kind, SettingChange change) {
+        if (query.scope() == Scope.OBJECT_NAMES) {
+            return false;
+        }
         return (kind == ObjectKind.PERMISSION && isSearched(change.name()))
                 || Stream.concat(change.added().stream(), change.removed().stream())
                         .anyMatch(this::isSearched);

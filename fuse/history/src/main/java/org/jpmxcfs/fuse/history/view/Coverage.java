@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
@@ -90,10 +91,14 @@ public final class Coverage {
         /** The words of its row. */
         public String words(ZoneId zone) {
             var to = Instant.ofEpochMilli(toMillis).atZone(zone);
-            String from = TIME.format(Instant.ofEpochMilli(timeMillis()).atZone(zone));
-            return (fromMillis == 0 ? "not recorded before " : "not recorded from " + from + " to ")
-                    + TIME.format(to)
-                    + ZONE.format(to);
+            return fromMillis == 0
+                    ? "not recorded before " + TIME.format(to) + ZONE.format(to)
+                    : "not recorded " + span(List.of(this), zone);
+        }
+
+        /** Whether a change is one of its state transfers. */
+        public boolean has(long number) {
+            return firstIndex <= number && number <= lastIndex;
         }
     }
 
@@ -104,23 +109,81 @@ public final class Coverage {
     Coverage(DerivedDatabase database) throws IOException {
         this.database = database;
         database.visit(
-                "SELECT entry, version_before, version_after, from_millis, to_millis FROM gaps ORDER BY entry",
+                """
+                SELECT g.entry, g.version_before, g.version_after, g.from_millis, g.to_millis,
+                    s.entry, c.time_millis
+                FROM gaps g
+                LEFT JOIN steps s ON s.entry = (SELECT max(entry) FROM steps WHERE entry < g.entry)
+                LEFT JOIN change_log c ON c.id = s.change ORDER BY g.entry""",
                 row -> {
                     long entry = row.number(1);
-                    Gap first = new Gap(entry, entry, row.number(2), 0, row.number(4), 0);
-                    if (!gaps.isEmpty()
-                            && gaps.get(gaps.size() - 1).versionAfter == first.versionBefore) {
-                        first = gaps.remove(gaps.size() - 1);
-                    }
-                    return gaps.add(
+                    // An empty tree has no last write, but only the first one is the start of the
+                    // history.
+                    long fromMillis = row.number(4) == 0 ? row.number(7) : row.number(4);
+                    add(
                             new Gap(
-                                    first.firstIndex,
                                     entry,
-                                    first.versionBefore,
+                                    entry,
+                                    row.number(2),
                                     row.number(3),
-                                    first.fromMillis,
-                                    row.number(5)));
+                                    fromMillis,
+                                    row.number(5)),
+                            row.number(6));
+                    return true;
                 });
+    }
+
+    private void add(Gap next, long previousStep) {
+        Gap last = gaps.isEmpty() ? null : gaps.get(gaps.size() - 1);
+        boolean resets = next.versionBefore == 0;
+        if (last == null
+                || !(resets
+                        ? last.lastIndex == previousStep
+                        : last.versionAfter == next.versionBefore)) {
+            gaps.add(next);
+            return;
+        }
+        gaps.set(
+                gaps.size() - 1,
+                new Gap(
+                        last.firstIndex,
+                        next.lastIndex,
+                        resets ? 0 : last.versionBefore,
+                        next.versionAfter,
+                        last.fromMillis,
+                        next.toMillis));
+    }
+
+    /** Whether a change is the difference that a gap has left, of unknown time and author. */
+    public static boolean isUnexplained(ChangeHead head) {
+        return head.takeover().isPresent() && !head.by().isKnown();
+    }
+
+    /** The words for one or more gaps together, which are given with the oldest first. */
+    public static String words(List<Gap> gaps, ZoneId zone) {
+        Gap first = gaps.get(0);
+        if (gaps.size() == 1) {
+            return first.words(zone);
+        }
+        return first.fromMillis == 0
+                ? first.words(zone) + ", nor " + span(gaps.subList(1, gaps.size()), zone)
+                : "not recorded " + span(gaps, zone);
+    }
+
+    private static String span(List<Gap> gaps, ZoneId zone) {
+        var from = Instant.ofEpochMilli(gaps.get(0).timeMillis()).atZone(zone);
+        var to = Instant.ofEpochMilli(gaps.get(gaps.size() - 1).toMillis).atZone(zone);
+        String end = TIME.format(to) + ZONE.format(to);
+        return gaps.size() == 1
+                ? "from %s to %s".formatted(TIME.format(from), end)
+                : "in %d gaps between %s and %s".formatted(gaps.size(), TIME.format(from), end);
+    }
+
+    /** What a query could not search, as a sentence; empty if its period has no gap. */
+    public Optional<String> caveat(ChangeQuery query) {
+        return Optional.of(gaps(query))
+                .filter(found -> !found.isEmpty())
+                .map(found -> "changes were " + words(found, ZoneId.systemDefault()));
     }
 
     /** All gaps, the oldest first. */

@@ -273,7 +273,7 @@ public final class HistoryView implements AutoCloseable {
                         name.code());
         if (numbers.isEmpty()) {
             throw new UserException(
-                    "this node's history has no change %s; check the name, or run the command on the node that showed it"
+                    "this node's history has no change %s, which may be older or in a gap; check the name, or run the command on the node that showed it"
                             .formatted(name));
         }
         if (numbers.size() > 1) {
@@ -340,6 +340,11 @@ public final class HistoryView implements AutoCloseable {
                 row -> row.text(1),
                 "/" + path,
                 countMax);
+    }
+
+    /** Whether {@link ChangeQuery.Scope#OBJECT_NAMES} has a past or present object for a word. */
+    public boolean hasObject(String word) throws IOException {
+        return ChangeSearch.hasObject(database, word);
     }
 
     public GuestFinder guests() {

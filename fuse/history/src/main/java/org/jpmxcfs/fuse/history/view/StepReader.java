@@ -311,7 +311,7 @@ final class StepReader {
         boolean isOtherCluster = authority.length > 0 && !Arrays.equals(authority, authority());
         StateTransfer transfer =
                 new StateTransfer(
-                        change.takeover().text(NodeNames.of(tree)),
+                        change.takeover().cause(NodeNames.of(tree)),
                         isStart || isOtherCluster ? 0 : rootBefore.version(),
                         isStart ? 0 : rootBefore.mtime() * 1_000);
         return Optional.of(

@@ -101,13 +101,21 @@ class SubscriptionTest {
         long first = story.lastIndex() + 1;
         long last = story.later(worker).edit(DB, "512", "1024").lastIndex();
         assertEquals(List.of(), authorsAfter(3));
-        story.name(first, last, "alice@pve");
+        story.name(first, last, "alice@pve", "192.0.2.9");
         assertEquals(List.of("alice@pve"), authorsAfter(0));
 
         story.later(worker).edit(DB, "1024", "2048");
 
         assertEquals(List.of(), authorsAfter(3));
         assertEquals(List.of("API"), authorsAfter(1));
+    }
+
+    @Test
+    void shouldWaitForTheClientOfARequestWhoseUserIsKnown() throws IOException {
+        story.later(ClusterStory.worker("alice@pve", "update VM 103")).edit(DB, "512", "1024");
+
+        assertEquals(List.of(), authorsAfter(3));
+        assertEquals(List.of("alice@pve"), authorsAfter(1));
     }
 
     @Test

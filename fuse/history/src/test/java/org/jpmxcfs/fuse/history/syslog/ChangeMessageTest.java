@@ -168,10 +168,21 @@ class ChangeMessageTest {
             story.cutOff().save("b", "1").takeOver();
             assertFields(story, "kind=\"takeover\"", "source=\"node\" sourceNode=\"2\"");
             assertFields(story, "] history: not recorded from ", "; tree: replaced");
+            assertFields(story, "file b: ", " (time and author unknown)");
 
             story.save("b", "2").cutOff().save("c", "1").delete("c").takeOver();
             String quiet = messagesOfNewest(story).get(0);
             assertTrue(quiet.matches(".*] history: not recorded from [^;]*"), quiet);
+        }
+    }
+
+    @Test
+    void shouldHaveTheClientAsAField(@TempDir Path data) throws IOException {
+        try (ClusterStory story = new ClusterStory(data)) {
+            story.by(ClusterStory.worker("", "")).save("a", "1");
+            story.name(1, story.lastIndex(), "alice@pve", "via node2");
+
+            assertFields(story, "client=\"via node2\"", " by alice@pve");
         }
     }
 

@@ -172,8 +172,13 @@ public final class ClusterStory implements AutoCloseable {
 
     /** The log of pveproxy names the user of some entries of the worker. */
     public ClusterStory name(long first, long last, String user) throws IOException {
+        return name(first, last, user, "");
+    }
+
+    /** The same with the client. */
+    public ClusterStory name(long first, long last, String user, String client) throws IOException {
         Author named = worker(user, "PUT /request/" + last);
-        return by(named).add(LateAuthor.message(first, last, "node1", named));
+        return by(named).add(new LateAuthor(first, last, 0, named).from(client).message("node1"));
     }
 
     /** What follows happens on other nodes, until {@link #takeOver}. */

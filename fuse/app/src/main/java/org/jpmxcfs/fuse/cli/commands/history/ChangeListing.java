@@ -4,34 +4,36 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.RemovedVersions;
 import org.jpmxcfs.fuse.cli.text.ChangeOutput;
 import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.legacy.StepListing;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.ChangeContents;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.history.view.Coverage.Gap;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.TreePaths;
-import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.NodeNames;
 import org.jpmxcfs.materializer.history.PathChange;
 import org.jpmxcfs.materializer.history.ProgressListener;
@@ -52,11 +54,15 @@ public record ChangeListing(
         HistoryOutput output =
                 new HistoryOutput(out, isJson, query::words, history.removedVersions());
         if (isJson) {
-            forEachExpanded(query, output::add);
-        } else {
-            forEachWithGaps(query, output::add, output::add);
+            forEachExpanded(query, output::add); // released scripts expect no gaps
+            return output.finish();
         }
-        return output.finish();
+        List<Gap> untold = forEachWithGaps(query, output::add);
+        boolean hasPrinted = output.finish();
+        if (hasPrinted) {
+            printGaps(untold, query);
+        }
+        return hasPrinted;
     }
 
     private void forEachExpanded(ChangeQuery query, Predicate<Change> action) throws IOException {
@@ -64,16 +70,26 @@ public record ChangeListing(
         try {
             forEachWithGaps(
                     query,
-                    change -> {
+                    (change, gap) -> {
                         try {
                             return action.test(expander.expand(change));
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }
-                    },
-                    gap -> {}); // released scripts expect only changes
+                    });
         } catch (UncheckedIOException e) {
             throw e.getCause();
+        }
+    }
+
+    /** One closing line for the gaps that have left no difference in a listing. */
+    private void printGaps(List<Gap> gaps, ChangeQuery query) {
+        if (!gaps.isEmpty()) {
+            boolean areListed = gaps.size() > 2 && !query.withQuiet();
+            out.println(
+                    "Changes were "
+                            + Coverage.words(gaps, ZoneId.systemDefault())
+                            + (areListed ? "; 'jpmxcfs history --all' lists each gap." : "."));
         }
     }
 
@@ -81,13 +97,25 @@ public record ChangeListing(
     public boolean printPatches(ChangeQuery query, boolean withPrivate) throws IOException {
         List<Change> found = new ArrayList<>();
         Terminal terminal = Terminal.ofOutput();
-        forEachWithGaps(
-                query,
-                found::add,
-                gap -> out.println(terminal.yellow(gap.words(ZoneId.systemDefault())) + "\n"));
+        Map<Long, Gap> toTell = new HashMap<>(); // by the number of the change that follows
+        List<Gap> untold =
+                forEachWithGaps(
+                        query,
+                        (change, gap) -> {
+                            gap.ifPresent(one -> toTell.put(change.head().number(), one));
+                            return found.add(change);
+                        });
+        if (found.isEmpty()) {
+            return false;
+        }
         boolean isAskedFor = withPrivate || TreePaths.isSecret(query.subject().path());
         BiConsumer<Change, FileDifference> print =
                 (change, file) -> {
+                    Gap gap = toTell.remove(change.head().number());
+                    if (gap != null) {
+                        out.println(terminal.yellow(gap.words(ZoneId.systemDefault())));
+                        out.println();
+                    }
                     out.println(terminal.yellow(HistoryOutput.heading(change)));
                     if (file.isSecret() && !isAskedFor) {
                         out.println("(secret; --with-private shows it)");
@@ -97,29 +125,39 @@ public record ChangeListing(
                     }
                     out.println();
                 };
-        return history.readPast(
+        history.readPast(
                 past -> {
                     ChangeContents.forEach(past.timeline(), found, ProgressListener.NONE, print);
-                    return !found.isEmpty();
+                    return found;
                 });
+        // A state transfer without files has no heading.
+        printGaps(
+                Stream.concat(untold.stream(), toTell.values().stream())
+                        .sorted(Comparator.comparingLong(Gap::firstIndex))
+                        .toList(),
+                query);
+        return true;
     }
 
     /**
-     * Passes on each gap before the changes after it. If the count cuts the list, it also cuts the
-     * gaps.
+     * Passes on each change, with its gap if it is the first one of that. Returns the other gaps.
+     * If the count cuts the list, it also cuts the gaps.
      */
-    private void forEachWithGaps(
-            ChangeQuery query, Predicate<Change> action, Consumer<Coverage.Gap> onGap)
+    private List<Gap> forEachWithGaps(ChangeQuery query, BiPredicate<Change, Optional<Gap>> action)
             throws IOException {
-        Deque<Coverage.Gap> gaps = new ArrayDeque<>(history.view().coverage().gaps(query));
+        List<Gap> gaps = new ArrayList<>(history.view().coverage().gaps(query));
         Predicate<Change> print =
                 change -> {
                     progress.clear();
-                    while (!gaps.isEmpty()
-                            && gaps.getFirst().firstIndex() <= change.head().number()) {
-                        onGap.accept(gaps.removeFirst());
-                    }
-                    return action.test(change);
+                    ChangeHead head = change.head();
+                    Optional<Gap> own =
+                            head.takeover().isEmpty()
+                                    ? Optional.empty()
+                                    : gaps.stream()
+                                            .filter(gap -> gap.has(head.number()))
+                                            .findFirst();
+                    own.ifPresent(gaps::remove);
+                    return action.test(change, own);
                 };
         if (count.isEmpty()) {
             history.forEachChange(query, print);
@@ -131,7 +169,7 @@ public record ChangeListing(
             printAll(newest, print);
         }
         progress.clear();
-        gaps.forEach(onGap);
+        return gaps;
     }
 
     /**
@@ -141,7 +179,6 @@ public record ChangeListing(
     public boolean printSteps(
             Subject subject, ChangeFilter filter, ChangeOutput.Form form, boolean isBySteps)
             throws IOException {
-        requireKnown(subject);
         RemovedVersions removed = history.removedVersions();
         ChangeOutput output = new ChangeOutput(out, form);
         AtomicLong printed = new AtomicLong();
@@ -181,17 +218,6 @@ public record ChangeListing(
             if (!print.test(item)) {
                 return;
             }
-        }
-    }
-
-    /** Refuses a path that nothing has ever changed. */
-    public void requireKnown(Subject subject) throws IOException {
-        boolean isNamedPath = subject instanceof Subject.OfPath && !subject.path().isEmpty();
-        if (isNamedPath && !history.readSteps(steps -> steps.knows(subject.path()))) {
-            history.suggestLongerPaths(subject);
-            throw new UserException(
-                    "%s: nothing in the journal ever changed it, and no guest had that name; see what there is with 'jpmxcfs history'"
-                            .formatted(Printable.path(subject.path())));
         }
     }
 }

@@ -14,7 +14,8 @@ public final class SupersededListing {
         if (isJson) {
             changes.forEach(change -> out.println(StatusJson.tree(change)));
         } else if (changes.isEmpty()) {
-            out.println("no state of another node has taken away a change of this one");
+            out.println(
+                    "as far as the history reaches, no state of another node has taken away a change of this one");
         } else {
             Facts.printTable(
                     changes, out, "at", "timeMillis", "leader", "node", "removed", "bytes", "path");

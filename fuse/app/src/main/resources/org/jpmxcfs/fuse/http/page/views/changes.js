@@ -124,7 +124,7 @@ function page({ route, changes, next, blame, refusal, lines }, on) {
           ${field('by', 'By', 'user, program')}
           <label>Until <input type="datetime-local" value=${route.until ? localTime(route.until) : ''} @change=${on.until}></label>
         </div>
-        ${listed(changes, changeList, refusal || 'There are no such changes.')}
+        ${listed(changes, changeList, refusal || 'No such change is recorded.')}
         ${next ? html`<button class="more" @click=${on.more}>Older</button>` : nothing}
       </section>
       <section class="card">

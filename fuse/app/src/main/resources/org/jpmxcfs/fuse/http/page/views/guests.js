@@ -62,7 +62,7 @@ function page({ total, nodes, guests, next, moves, node }, on) {
       </section>
       <section class="card">
         <h2>Moves</h2>
-        ${listed(moves, all => html`<ol class="moves">${all.map(move)}</ol>`, 'No guest has moved.')}
+        ${listed(moves, all => html`<ol class="moves">${all.map(move)}</ol>`, 'No move of a guest is recorded.')}
       </section>
     </div>`;
 }

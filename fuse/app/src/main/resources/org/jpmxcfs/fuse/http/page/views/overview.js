@@ -74,7 +74,7 @@ function page({ status, health, members, samples, changes, lines, findings }) {
     <div class="columns">
       <section class="card">
         <h2>What changed <a href=${address('changes')}>All changes</a></h2>
-        ${listed(changes, changeList, 'Nothing has changed yet.')}
+        ${listed(changes, changeList, 'No change is recorded.')}
       </section>
       <section class="card">
         <h2>Cluster log</h2>

@@ -1,0 +1,86 @@
+package org.jpmxcfs.fuse.tab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.tab.TabChanges.Row;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TabFilterTest {
+    @TempDir private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({
+        "Sys.Syslog, 192.0.2.9, 192.0.2.9, 1",
+        "Sys.Syslog, 192.0.2.9, created 192.0.2., 1",
+        "Sys.Syslog, 192.0.2.91, 192.0.2.9, 0",
+        "Sys.Syslog, via node2, via node2, 1",
+        "Sys.Audit, 192.0.2.9, 192.0.2.9, 0",
+        "Sys.Audit, via node2, via node2, 0",
+        "Sys.Audit, 192.0.2.9, created, 1"
+    })
+    void shouldFindAClientOnlyForThoseWhoMaySeeIt(
+            String privilege, String client, String search, int count) throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            ClusterStory story = node.story();
+            story.name(1, node.save("", TabStory.WEB, "cores: 1\n"), "alice@pve", client);
+            TabUser user = TabStory.user("bob@pve", "/=" + privilege + " /vms/100=VM.Audit");
+
+            TabQuery query = new TabQuery(100, "", "", "", 0, 0, 0, false, 50, search, List.of());
+
+            assertEquals(count, node.tab().changes(user, query).changes().size());
+        }
+    }
+
+    @Test
+    void shouldNotFindAClientByTheQueryOfTheHttpApi() throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            node.story()
+                    .name(1, node.save("", TabStory.WEB, "cores: 1\n"), "alice@pve", "192.0.2.9");
+            Optional<String> search = Optional.of("192.0.2.9");
+            ChangeQuery query =
+                    new ChangeQuery(
+                            Subject.OfPath.EVERYTHING,
+                            ChangeFilter.ALL,
+                            Optional.empty(),
+                            search,
+                            false);
+
+            try (HistoryView view = node.story().view()) {
+                assertEquals(List.of(), view.newest(query, 1));
+                assertEquals(
+                        1,
+                        view.newest(
+                                        query.searching(
+                                                search, ChangeQuery.Scope.VALUES_AND_CLIENTS),
+                                        1)
+                                .size());
+            }
+        }
+    }
+
+    @Test
+    void shouldListUnderSdnThatItWasApplied() throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            node.save("alice@pve", "sdn/.running-config", "{}");
+            TabUser user = TabStory.user("bob@pve", "/=Sys.Audit /sdn=SDN.Audit");
+
+            TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 50, "", List.of("sdn"));
+
+            assertEquals(
+                    List.of("applied"),
+                    node.tab().changes(user, query).changes().stream().map(Row::summary).toList());
+        }
+    }
+}
