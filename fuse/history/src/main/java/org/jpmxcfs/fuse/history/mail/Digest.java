@@ -10,8 +10,6 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.ChangeHead;
-import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Coverage;
@@ -34,10 +32,9 @@ final class Digest {
     private final long dueMillis;
     private final List<ConfigFault> faults;
     private final List<ConfigFault> newFaults;
-    private final List<String> changeLines = new ArrayList<>();
+    private final ChangeLines changeLines;
     private List<Coverage.Gap> gaps = List.of();
     private long changeCount;
-    private long lineCount;
 
     /** A digest of the present findings, which has no changes until they are {@link #read}. */
     Digest(
@@ -53,6 +50,7 @@ final class Digest {
         this.before = before;
         this.dueMillis = dueMillis;
         this.faults = faults;
+        changeLines = new ChangeLines(LINES_MAX, this::time);
         newFaults = ConfigFault.without(faults, before.findings());
     }
 
@@ -69,22 +67,8 @@ final class Digest {
     }
 
     private boolean add(Change change) {
-        ChangeHead head = change.head();
-
         changeCount++;
-        for (ChangeWords.Line line : ChangeWords.of(change.withHarmlessValues())) {
-            lineCount++;
-            if (lineCount <= LINES_MAX) {
-                changeLines.add(
-                        "%7d  %s  %s  %s  %s"
-                                .formatted(
-                                        head.number(),
-                                        head.label(),
-                                        time(head.timeMillis()),
-                                        head.author(),
-                                        line));
-            }
-        }
+        changeLines.add(change.withHarmlessValues());
         return true;
     }
 
@@ -134,8 +118,8 @@ final class Digest {
             lines.add(
                     "Changes from %s to %s:".formatted(time(before.toldMillis()), time(dueMillis)));
             lines.add("");
-            lines.addAll(changeLines);
-            addRest(lines, lineCount);
+            lines.addAll(changeLines.lines());
+            lines.add("");
             lines.add(
                     "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo NAME' %stakes a change back."
                             .formatted(

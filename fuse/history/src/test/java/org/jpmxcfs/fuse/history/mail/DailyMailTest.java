@@ -103,6 +103,45 @@ class DailyMailTest {
     }
 
     @Test
+    void shouldFoldTheRepeatsOfAScriptAndKeepWhatOthersDid() throws IOException {
+        try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
+            story.at(Instant.now().minus(Duration.ofHours(3)))
+                    .by(ClusterStory.worker("ci@pve", ""));
+            for (int i = 0; i < 1_120; i++) {
+                story.after(3_000)
+                        .save(ClusterStory.vm("node1", 100 + i % 20), "cores: " + (i + 1) + "\n");
+            }
+            story.later(ClusterStory.VIM).save(ClusterStory.vm("node1", 100), "cores: 1\n");
+            story.later(ClusterStory.worker("ci@pve", ""))
+                    .save("user.cfg", "acl:1:/:eve@pve:Administrator:\n");
+            data = story.data;
+
+            lookOnDay(0);
+        }
+
+        String mail = mails().get(0);
+        assertTrue(mail.contains("ci@pve  vm 100: cores 1 -> 21  (1100 such changes until "), mail);
+        assertEquals(20, mail.lines().filter(line -> line.endsWith("created on node1")).count());
+        assertTrue(mail.contains("(vim)  vm 100: cores 1101 -> 1\n"), mail);
+        assertTrue(mail.contains("Administrator granted"), mail);
+    }
+
+    @Test
+    void shouldCountWhatExceedsTheLimitAfterAllRepeatsAreFolded() throws IOException {
+        try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
+            story.at(Instant.now().minus(Duration.ofHours(3)));
+            for (int i = 0; i < 1_005; i++) {
+                story.after(3_000).save("file" + i, "a");
+            }
+            data = story.data;
+
+            lookOnDay(0);
+        }
+
+        assertTrue(mails().get(0).contains("file file999: created\n  and 5 more\n"));
+    }
+
+    @Test
     void shouldShowOnlyHarmlessValues() throws IOException {
         write("datacenter.cfg", "keyboard: de\nlogin: hunter2\n");
 

@@ -1,0 +1,151 @@
+package org.jpmxcfs.fuse.history.mail;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangeWords.Line;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+
+/**
+ * The changes in a mail. Repeats by one author become one line with a count, so that a busy script
+ * pushes nothing else beyond the limit. The setting of a permission is its role.
+ */
+final class ChangeLines {
+    /** So many repeats may be the work of a person, and are listed while there is room. */
+    private static final int LISTED_MAX = 20;
+
+    private static final int OBJECTS_MAX = 5;
+
+    /**
+     * What the repeats of a change have in common.
+     *
+     * @param subject the kind of their objects, or the one object if it has no settings
+     */
+    private record RepeatKey(
+            String author, String subject, Set<Class<?>> events, Set<String> settings) {}
+
+    /** A line of the mail, which stands for so many lines of the history. */
+    private record Row(long place, String text, long count) {}
+
+    private final class Repeats {
+        private final List<Row> rows = new ArrayList<>(); // the first ones
+        private final Set<String> objects = new LinkedHashSet<>(); // one more than are named
+        private long count;
+        private long lastMillis;
+
+        void add(ChangeHead head, Line line) {
+            count++;
+            lastMillis = head.timeMillis();
+            if (rows.size() < LISTED_MAX) {
+                rows.add(new Row(lineCount, text(head, line), 1));
+            }
+            if (objects.size() <= OBJECTS_MAX) {
+                objects.add(line.object());
+            }
+        }
+
+        List<Row> rows(int listedMax) {
+            if (count <= listedMax) {
+                return rows;
+            }
+            String named = objects.stream().limit(OBJECTS_MAX).collect(Collectors.joining(", "));
+            String text =
+                    "%s  (%d such changes until %s: %s%s)"
+                            .formatted(
+                                    rows.get(0).text(),
+                                    count,
+                                    time.apply(lastMillis),
+                                    named,
+                                    objects.size() > OBJECTS_MAX ? ", ..." : "");
+            return List.of(new Row(rows.get(0).place(), text, count));
+        }
+    }
+
+    private final int linesMax;
+    private final LongFunction<String> time;
+    private final Map<RepeatKey, Repeats> repeats = new HashMap<>();
+    private long lineCount;
+
+    ChangeLines(int linesMax, LongFunction<String> time) {
+        this.linesMax = linesMax;
+        this.time = time;
+    }
+
+    void add(Change change) {
+        ChangeHead head = change.head();
+        if (head.takeover().isPresent()) {
+            for (Line line : ChangeWords.of(change)) {
+                add(new RepeatKey(head.author(), line.toString(), Set.of(), Set.of()), head, line);
+            }
+            return;
+        }
+        for (ChangedObject object : change.objects()) {
+            if (!object.isRoutine()) {
+                add(keyOf(head, object), head, ChangeWords.of(head, object));
+            }
+        }
+    }
+
+    private static RepeatKey keyOf(ChangeHead head, ChangedObject object) {
+        return new RepeatKey(
+                head.author(),
+                object.sections().isEmpty()
+                        ? object.label()
+                        : object.key().kind() + " " + object.effect(),
+                object.events().stream()
+                        .<Class<?>>map(Object::getClass)
+                        .collect(Collectors.toSet()),
+                object.sections().stream()
+                        .flatMap(section -> section.settings().stream())
+                        .map(SettingChange::name)
+                        .collect(Collectors.toSet()));
+    }
+
+    private void add(RepeatKey key, ChangeHead head, Line line) {
+        lineCount++;
+        // Each key takes a line, so a further one would be beyond the limit.
+        if (repeats.size() < linesMax || repeats.containsKey(key)) {
+            repeats.computeIfAbsent(key, first -> new Repeats()).add(head, line);
+        }
+    }
+
+    private String text(ChangeHead head, Line line) {
+        String made =
+                Coverage.isUnexplained(head)
+                        ? "time and author unknown"
+                        : time.apply(head.timeMillis()) + "  " + head.author();
+        return "%7d  %s  %s  %s".formatted(head.number(), head.label(), made, line);
+    }
+
+    /** The oldest first. If they exceed the limit, all repeats are folded, and the rest counted. */
+    List<String> lines() {
+        List<Row> rows = rows(LISTED_MAX);
+        if (rows.size() > linesMax) {
+            rows = rows(1);
+        }
+        List<String> lines = new ArrayList<>(rows.stream().map(Row::text).toList());
+        long rest = lineCount - rows.stream().mapToLong(Row::count).sum();
+        if (rest > 0) {
+            lines.add("  and %d more".formatted(rest));
+        }
+        return lines;
+    }
+
+    private List<Row> rows(int listedMax) {
+        return repeats.values().stream()
+                .flatMap(one -> one.rows(listedMax).stream())
+                .sorted(Comparator.comparingLong(Row::place))
+                .toList();
+    }
+}
