@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
  */
 public final class BackgroundPaths {
     private static final Pattern EPHEMERAL =
-            path("priv/lock/.+|nodes/[^/]+/lrm_status|ha/manager_status");
+            path("priv/lock/.+|nodes/[^/]+/lrm_status|ha/(manager_status|crm_commands)");
 
     private static final Pattern OF_SERVICES =
             path(
                     "priv/(lock|jpmxcfs(/.*)?|authkey\\.key)|authkey\\.pub(\\.old)?"
-                            + "|ha/crm_commands|sdn/(\\.lock|(pve-ipam-state|mac-cache)\\.json)"
+                            + "|sdn/(\\.lock|(pve-ipam-state|mac-cache)\\.json)"
                             + "|cluster-id|virtual-guest/used-guest-ids");
 
     private static final Pattern GENERATED =
@@ -35,8 +35,8 @@ public final class BackgroundPaths {
     private BackgroundPaths() {}
 
     /**
-     * Whether a path is that of a lock or of the status of an HA service. Their last half minute is
-     * of no use after a crash.
+     * Whether a path is a lock, or a file that an HA service rewrites in each round. Their last
+     * half minute is of no use after a crash.
      */
     public static boolean isEphemeral(String path) {
         return EPHEMERAL.matcher(AtomicWrites.targetOf(path)).matches();
