@@ -2,6 +2,7 @@ package org.jpmxcfs.bench.mount;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -9,6 +10,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
+import org.jpmxcfs.bench.ha.HaRecording;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +64,13 @@ public final class WritesBenchmark implements Callable<Integer> {
             split = ",",
             description = "Settings of the daemon to compare (default: 5s).")
     private List<String> syncWindows = List.of("5s");
+
+    @Option(
+            names = "--replay",
+            split = ",",
+            description =
+                    "Further recordings of HA to replay: MIGRATION, RECOVERY (default: none).")
+    private List<HaRecording> events = List.of();
 
     @Option(names = "--edits", description = "Edits of 50 guests, ten in a second (default: 500).")
     private int edits = 500;
@@ -153,7 +162,7 @@ public final class WritesBenchmark implements Callable<Integer> {
         if (isFirstStart) {
             TimeUnit.SECONDS.sleep(FIRST_START_SECONDS);
         } else {
-            files.createStatusFiles();
+            HaRecording.REST.setUp(node -> point);
             disk.awaitQuiet(5L * sampleSeconds); // a sample of some seconds is rough in any case
         }
         print(
@@ -163,12 +172,24 @@ public final class WritesBenchmark implements Callable<Integer> {
                 disk,
                 () -> {
                     if (isFirstStart) {
-                        files.createStatusFiles();
+                        HaRecording.REST.setUp(node -> point);
                     }
-                    int changes = files.idleCluster(sampleSeconds);
+                    int changes =
+                            HaRecording.REST.replay(
+                                    node -> point, Duration.ofSeconds(sampleSeconds));
                     TimeUnit.SECONDS.sleep(restSeconds);
                     return changes;
                 });
+        for (HaRecording event : events) {
+            event.setUp(node -> point);
+            disk.awaitQuiet(5L * sampleSeconds);
+            print(
+                    name,
+                    event.name().toLowerCase(Locale.ROOT),
+                    0,
+                    disk,
+                    () -> event.replay(node -> point, event.length()));
+        }
         files.createGuests();
         print(name, "edits", 0, disk, () -> files.edits(edits));
         print(name, "without pause", 0, disk, () -> files.dense(dense));

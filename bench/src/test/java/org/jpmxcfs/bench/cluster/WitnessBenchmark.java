@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
+import org.jpmxcfs.bench.ha.HaRecording;
 import org.jpmxcfs.bench.mount.BlockDevice;
-import org.jpmxcfs.bench.mount.ReplacedFiles;
 import org.jpmxcfs.fuse.it.cluster.Cluster;
 import org.jpmxcfs.fuse.it.cluster.Member;
 import picocli.CommandLine;
@@ -44,8 +45,8 @@ public final class WitnessBenchmark implements Callable<Integer> {
         BlockDevice[] disk = new BlockDevice[1];
         try (Cluster cluster = Cluster.of(WitnessBenchmark.class, NODES, "")) {
             Member witness = cluster.addWitness("", stopped -> disk[0] = diskOf(stopped));
-            ReplacedFiles files = new ReplacedFiles(cluster.members().get(0).path(""));
-            files.createStatusFiles();
+            IntFunction<Path> mounts = node -> cluster.members().get(node - 1).path("");
+            HaRecording.REST.setUp(mounts);
             BlockDevice.sync();
             long bytesBefore = disk[0].bytesWritten();
             Duration workBefore = work(witness);
@@ -54,7 +55,7 @@ public final class WitnessBenchmark implements Callable<Integer> {
                     "%8s %8s %10s %10s %12s%n",
                     "seconds", "changes", "memory MB", "disk MB", "CPU s");
             for (int row = 1; row <= ROWS; row++) {
-                changes += files.idleCluster(seconds / ROWS);
+                changes += HaRecording.REST.replay(mounts, Duration.ofSeconds(seconds / ROWS));
                 BlockDevice.sync();
                 System.out.printf(
                         Locale.ROOT,
