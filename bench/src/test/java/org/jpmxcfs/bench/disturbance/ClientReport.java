@@ -7,15 +7,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.bench.ha.HaRecording;
 
 /**
  * What the clients of one cluster saw during a sequence of disturbances.
  *
  * @param lost acknowledged changes that a node lacks in the end, or that a later one ignored
- * @param failures the number of failed calls, by node, activity and error
+ * @param failures the number of failed calls, by node, activity and error; see {@link Attempts}
  * @param staleReads how often the target of a move claimed quorum and lacked the guest
  * @param secondsWithoutSave the longest time in which no node saved
- * @param secondsWithoutRenewal the longest time in which a node did not renew its HA lock
+ * @param secondsUnableToSave the sum over all nodes of the times in which one could not save
+ * @param secondsWithoutRenewal the longest time in which an HA service did not update its watchdog
+ * @param expiredWatchdogs the number of nodes that would have been reset
+ * @param resetHealthyNodes those of them that belong to a majority which nothing disturbed
  * @param hasRecovered whether all nodes saved again after the last disturbance
  */
 record ClientReport(
@@ -25,20 +29,30 @@ record ClientReport(
         int staleReads,
         int quorumLosses,
         double secondsWithoutSave,
+        double secondsUnableToSave,
         double secondsWithoutRenewal,
         int expiredWatchdogs,
+        int resetHealthyNodes,
         boolean hasRecovered) {
     static final String HEADING =
             "acknowledged | lost | failed calls | stale reads | quorum losses | without a save |"
-                    + " without a renewal | watchdogs expired";
+                    + " unable to save | without a renewal | watchdogs expired";
 
-    static final ClientReport NONE = new ClientReport(0, 0, Map.of(), 0, 0, 0, 0, 0, true);
+    static final ClientReport NONE = new ClientReport(0, 0, Map.of(), 0, 0, 0, 0, 0, 0, 0, true);
+
+    /**
+     * A save counts as late after a second, and that can differ on each node and in each outage.
+     */
+    private static final double SAVE_TOLERANCE_SECONDS = 5;
+
+    /** Renewals are a round apart, so equal outages can differ by that. */
+    private static final double RENEWAL_TOLERANCE_SECONDS = HaRecording.ROUND.toSeconds();
 
     int failedCalls() {
         return failures.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** Sums the counts, and takes the longer times. */
+    /** Sums the counts and the time unable to save, and takes the longer of the other times. */
     ClientReport plus(ClientReport other) {
         return new ClientReport(
                 acknowledged + other.acknowledged,
@@ -54,8 +68,10 @@ record ClientReport(
                 staleReads + other.staleReads,
                 quorumLosses + other.quorumLosses,
                 Math.max(secondsWithoutSave, other.secondsWithoutSave),
+                secondsUnableToSave + other.secondsUnableToSave,
                 Math.max(secondsWithoutRenewal, other.secondsWithoutRenewal),
                 expiredWatchdogs + other.expiredWatchdogs,
+                resetHealthyNodes + other.resetHealthyNodes,
                 hasRecovered && other.hasRecovered);
     }
 
@@ -67,6 +83,9 @@ record ClientReport(
         }
         if (staleReads > 0) {
             found.add("the target of a move lacked its guest");
+        }
+        if (resetHealthyNodes > 0) {
+            found.add("the watchdog of a healthy node expired");
         }
         if (!hasRecovered) {
             found.add("the cluster did not recover");
@@ -80,6 +99,12 @@ record ClientReport(
         if (expiredWatchdogs > peer.expiredWatchdogs) {
             found.add("more watchdogs expired");
         }
+        if (secondsWithoutRenewal > peer.secondsWithoutRenewal + RENEWAL_TOLERANCE_SECONDS) {
+            found.add("a watchdog went longer without an update");
+        }
+        if (secondsUnableToSave > peer.secondsUnableToSave + SAVE_TOLERANCE_SECONDS) {
+            found.add("nodes could not save for longer");
+        }
         if (failedCalls() > peer.failedCalls()) {
             found.add("more calls failed");
         }
@@ -90,13 +115,14 @@ record ClientReport(
     String cells() {
         return String.format(
                 Locale.ROOT,
-                "%d | %d | %d | %d | %d | %.1f s | %.1f s | %d%s",
+                "%d | %d | %d | %d | %d | %.1f s | %.1f s | %.1f s | %d%s",
                 acknowledged,
                 lost,
                 failedCalls(),
                 staleReads,
                 quorumLosses,
                 secondsWithoutSave,
+                secondsUnableToSave,
                 secondsWithoutRenewal,
                 expiredWatchdogs,
                 hasRecovered ? "" : "; no recovery");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** When a seed counts as worse than with pmxcfs. */
 class ClientReportTest {
     private static final ClientReport BAD =
-            new ClientReport(10, 1, Map.of("node1 save: refused", 2), 1, 1, 5, 61, 1, false);
+            new ClientReport(10, 1, Map.of("node1 save: refused", 2), 1, 1, 5, 9, 61, 1, 1, false);
 
     @Test
     void shouldNameEachWayInWhichThePeerDidBetter() {
@@ -17,8 +17,11 @@ class ClientReportTest {
                 List.of(
                         "acknowledged changes were lost",
                         "the target of a move lacked its guest",
+                        "the watchdog of a healthy node expired",
                         "the cluster did not recover",
                         "more watchdogs expired",
+                        "a watchdog went longer without an update",
+                        "nodes could not save for longer",
                         "more calls failed"),
                 BAD.shortfallsBeside(ClientReport.NONE));
         assertEquals(List.of(), ClientReport.NONE.shortfallsBeside(BAD));
@@ -26,11 +29,29 @@ class ClientReportTest {
 
     @Test
     void shouldNotExcuseABrokenGuaranteeThatThePeerBreaksToo() {
-        assertEquals(3, BAD.shortfallsBeside(BAD).size());
+        assertEquals(4, BAD.shortfallsBeside(BAD).size());
+    }
+
+    @Test
+    void shouldJudgeTimesAlsoIfNoCallFailedAndNoWatchdogExpired() {
+        assertEquals(
+                List.of("nodes could not save for longer"),
+                waited(29, 20).shortfallsBeside(waited(8, 20)));
+        assertEquals(
+                List.of("a watchdog went longer without an update"),
+                waited(8, 46).shortfallsBeside(waited(8, 32)));
+        assertEquals(List.of(), waited(9, 20).shortfallsBeside(waited(8, 12)));
+    }
+
+    private static ClientReport waited(double secondsUnableToSave, double secondsWithoutRenewal) {
+        return new ClientReport(
+                10, 0, Map.of(), 0, 0, 0, secondsUnableToSave, secondsWithoutRenewal, 0, 0, true);
     }
 
     @Test
     void shouldSumCountsAndTakeTheLongerTimes() {
-        assertEquals("20 | 2 | 4 | 2 | 2 | 5.0 s | 61.0 s | 2; no recovery", BAD.plus(BAD).cells());
+        assertEquals(
+                "20 | 2 | 4 | 2 | 2 | 5.0 s | 18.0 s | 61.0 s | 2; no recovery",
+                BAD.plus(BAD).cells());
     }
 }

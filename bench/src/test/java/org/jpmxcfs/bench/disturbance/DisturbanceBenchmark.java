@@ -2,6 +2,7 @@ package org.jpmxcfs.bench.disturbance;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
 import org.jpmxcfs.log.util.DaemonThreads;
 import picocli.CommandLine;
@@ -27,8 +29,9 @@ import picocli.CommandLine.Option;
         name = "disturbances",
         description = {
             "Apply random disturbances to three nodes with Raft while clients save, lock, move"
-                    + " guests and read.",
-            "JPMXCFS_PEER names the program of pmxcfs, whose three nodes get the same sequences.",
+                    + " guests, read, and replay the rounds of Proxmox's HA.",
+            "Each fourth seed has five nodes and loses two of them, for about 90 s.",
+            "JPMXCFS_PEER names the program of pmxcfs, whose nodes get the same sequences.",
             "The exit status is 1 if a guarantee was broken, or if pmxcfs did better."
         },
         mixinStandardHelpOptions = true,
@@ -44,8 +47,10 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         JPMXCFS,
         PMXCFS;
 
-        DisturbedCluster startCluster() throws Exception {
-            return this == JPMXCFS ? DisturbedCluster.ofRaft() : DisturbedCluster.ofPmxcfs();
+        DisturbedCluster startCluster(int nodeCount) throws Exception {
+            return this == JPMXCFS
+                    ? DisturbedCluster.ofRaft(nodeCount)
+                    : DisturbedCluster.ofPmxcfs(nodeCount);
         }
 
         @Override
@@ -99,8 +104,8 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         List<SeedResult> results = new ArrayList<>();
         print("| seed | program | " + ClientReport.HEADING + " |");
         try {
-            for (int i = 0; i < (only.isEmpty() ? seedCount : 1); i++) {
-                results.add(runSeed(firstSeed + i));
+            for (long seed : seeds()) {
+                results.add(runSeed(seed));
             }
         } finally {
             for (DisturbedCluster cluster : clusters.values()) {
@@ -118,6 +123,14 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
             System.out.println(JsonMapper.builder().build().writeValueAsString(results));
         }
         return results.stream().allMatch(result -> result.shortfalls().isEmpty()) ? 0 : 1;
+    }
+
+    /** Sorted by their number of nodes, so that each cluster is started once. */
+    private List<Long> seeds() {
+        return LongStream.range(firstSeed, firstSeed + (only.isEmpty() ? seedCount : 1))
+                .boxed()
+                .sorted(Comparator.comparingInt(DisturbanceSequence::nodeCountOf))
+                .toList();
     }
 
     private SeedResult runSeed(long seed) throws Exception {
@@ -149,7 +162,7 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
         return shortfalls(runOnAll(sequence)).stream().anyMatch(shortfalls::contains);
     }
 
-    /** Failed calls and watchdogs depend on the sequence, so only the peer can judge them. */
+    /** Failed calls and times depend on the sequence, so only the peer can judge them. */
     private static List<String> shortfalls(Map<Program, ClientReport> reports) {
         ClientReport own = reports.get(Program.JPMXCFS);
         ClientReport peer = reports.get(Program.PMXCFS);
@@ -157,10 +170,15 @@ public final class DisturbanceBenchmark implements Callable<Integer> {
     }
 
     private Map<Program, ClientReport> runOnAll(DisturbanceSequence sequence) throws Exception {
+        int nodeCount = sequence.nodeCount();
         for (Program program : programs) {
+            if (clusters.containsKey(program)
+                    && clusters.get(program).nodes().size() != nodeCount) {
+                clusters.remove(program).close();
+            }
             if (!clusters.containsKey(program)) {
-                System.err.println("disturbances: starting three nodes of " + program);
-                clusters.put(program, program.startCluster());
+                System.err.println("disturbances: starting " + nodeCount + " nodes of " + program);
+                clusters.put(program, program.startCluster(nodeCount));
             }
         }
         Map<Program, Future<ClientReport>> running = new EnumMap<>(Program.class);

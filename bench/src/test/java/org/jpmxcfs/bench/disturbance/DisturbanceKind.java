@@ -16,7 +16,8 @@ enum DisturbanceKind {
     PAIR_CUT(Part.FILTER, 2, "cut from each other"),
     LOSS(Part.FILTER, 3, "%d %% of packets lost", 10, 20, 30),
     DELAY(Part.QUEUE, 3, "packets delayed by %d ms", 50, 150, 400),
-    SMALL_MTU(Part.SWITCH_PORT, 3, "packets over %d bytes dropped", 1500);
+    SMALL_MTU(Part.SWITCH_PORT, 3, "packets over %d bytes dropped", 1500),
+    NODE_LOSS(Part.PROCESS, 1, "link down and all processes killed");
 
     /** A part of a node, which has one disturbance at a time. */
     enum Part {
@@ -80,6 +81,10 @@ enum DisturbanceKind {
             case KILL -> {
                 node.kill();
                 yield node::start;
+            }
+            case NODE_LOSS -> {
+                node.lose();
+                yield node::boot;
             }
             case RESTART -> {
                 node.stop();

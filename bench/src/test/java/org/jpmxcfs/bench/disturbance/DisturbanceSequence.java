@@ -3,15 +3,29 @@ package org.jpmxcfs.bench.disturbance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Disturbances in the order of their start. Several may last at the same time. */
-record DisturbanceSequence(List<Disturbance> disturbances) {
+record DisturbanceSequence(int nodeCount, List<Disturbance> disturbances) {
+    private static final int USUAL_NODES = 3;
+    private static final int NODES_FOR_TWO_LOSSES = 5;
+    private static final int TWO_LOSSES_EVERY = 4; // seeds
+
+    /** The second loss is at most this long before a recovery, so the node may count as online. */
+    private static final int DISTANCE_MILLIS_MAX = 8_000;
+
+    /** After the second loss; longer than HA's watchdog waits. */
+    private static final long LOST_MILLIS = 70_000;
+
     private static final long FIRST_MILLIS = 1_000;
     private static final double MEAN_GAP_MILLIS = 5_000;
     private static final List<Integer> DURATIONS_MILLIS =
@@ -22,15 +36,49 @@ record DisturbanceSequence(List<Disturbance> disturbances) {
         boolean isShownBy(DisturbanceSequence sequence) throws Exception;
     }
 
-    /** The sequence of a seed; all of it ends within the given time. */
+    static int nodeCountOf(long seed) {
+        return seed % TWO_LOSSES_EVERY == 0 ? NODES_FOR_TWO_LOSSES : USUAL_NODES;
+    }
+
+    /** The sequence of a seed. It ends within the given time, unless it is one of two losses. */
     static DisturbanceSequence of(long seed, long millis) {
         // The first numbers of Random are nearly the same for consecutive seeds.
         Random random = new Random(new SplittableRandom(seed).nextLong());
+        return nodeCountOf(seed) == USUAL_NODES ? mixed(random, millis) : twoLosses(random);
+    }
+
+    /** One node is lost, and another just before the manager recovers the guests of the first. */
+    private static DisturbanceSequence twoLosses(Random random) {
+        List<Integer> others = shuffledNodes(random, NODES_FOR_TWO_LOSSES);
+        others.remove(Integer.valueOf(HaServices.MANAGER_NODE));
+        long secondMillis =
+                HaServices.RECOVERY_EVERY.toMillis() - random.nextInt(DISTANCE_MILLIS_MAX);
+        long endMillis = secondMillis + LOST_MILLIS;
+        return new DisturbanceSequence(
+                NODES_FOR_TWO_LOSSES,
+                List.of(
+                        loss(1, others.get(0), FIRST_MILLIS, endMillis),
+                        loss(2, others.get(1), secondMillis, endMillis)));
+    }
+
+    private static Disturbance loss(int index, int node, long startMillis, long endMillis) {
+        return new Disturbance(
+                index,
+                DisturbanceKind.NODE_LOSS,
+                List.of(node),
+                0,
+                startMillis,
+                endMillis - startMillis);
+    }
+
+    private static DisturbanceSequence mixed(Random random, long millis) {
+        List<DisturbanceKind> kinds =
+                List.copyOf(EnumSet.complementOf(EnumSet.of(DisturbanceKind.NODE_LOSS)));
         List<Disturbance> all = new ArrayList<>();
         for (long start = FIRST_MILLIS;
                 start < millis;
                 start += (long) (MEAN_GAP_MILLIS * random.nextExponential())) {
-            DisturbanceKind kind = pick(random, List.of(DisturbanceKind.values()));
+            DisturbanceKind kind = pick(random, kinds);
             List<Integer> nodes = pickNodes(random, kind.pickNodeCount(random));
             int amount = pick(random, kind.amounts());
             long duration = Math.min(pick(random, DURATIONS_MILLIS), millis - start);
@@ -40,11 +88,21 @@ record DisturbanceSequence(List<Disturbance> disturbances) {
                 all.add(next);
             }
         }
-        return new DisturbanceSequence(List.copyOf(all));
+        return new DisturbanceSequence(USUAL_NODES, List.copyOf(all));
     }
 
     List<Integer> indexes() {
         return disturbances.stream().map(Disturbance::index).toList();
+    }
+
+    /** The nodes that nothing disturbs, if they are a majority; otherwise none. */
+    Set<Integer> healthyMajority() {
+        Set<Integer> healthy =
+                IntStream.rangeClosed(1, nodeCount)
+                        .boxed()
+                        .collect(Collectors.toCollection(HashSet::new));
+        disturbances.forEach(one -> one.nodes().forEach(healthy::remove));
+        return 2 * healthy.size() > nodeCount ? healthy : Set.of();
     }
 
     /** Keeps these disturbances, at their distances, without the idle time before the first. */
@@ -53,7 +111,7 @@ record DisturbanceSequence(List<Disturbance> disturbances) {
                 disturbances.stream().filter(one -> indexes.contains(one.index())).toList();
         long idleMillis = kept.isEmpty() ? 0 : kept.get(0).startMillis() - FIRST_MILLIS;
         return new DisturbanceSequence(
-                kept.stream().map(one -> one.earlierBy(idleMillis)).toList());
+                nodeCount, kept.stream().map(one -> one.earlierBy(idleMillis)).toList());
     }
 
     /**
@@ -125,10 +183,13 @@ record DisturbanceSequence(List<Disturbance> disturbances) {
     }
 
     private static List<Integer> pickNodes(Random random, int count) {
-        List<Integer> nodes =
-                new ArrayList<>(IntStream.rangeClosed(1, DisturbedCluster.NODES).boxed().toList());
+        return shuffledNodes(random, USUAL_NODES).stream().limit(count).sorted().toList();
+    }
+
+    private static List<Integer> shuffledNodes(Random random, int nodeCount) {
+        List<Integer> nodes = new ArrayList<>(IntStream.rangeClosed(1, nodeCount).boxed().toList());
         Collections.shuffle(nodes, random);
-        return nodes.stream().limit(count).sorted().toList();
+        return nodes;
     }
 
     private static <T> T pick(Random random, List<T> choices) {

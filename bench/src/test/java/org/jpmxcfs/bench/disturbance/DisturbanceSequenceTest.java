@@ -28,7 +28,9 @@ class DisturbanceSequenceTest {
             List<Disturbance> all = DisturbanceSequence.of(seed, MILLIS).disturbances();
             for (Disturbance one : all) {
                 kinds.add(one.kind());
-                assertTrue(one.endMillis() <= MILLIS, one::describe);
+                assertTrue(
+                        one.endMillis() <= MILLIS || one.kind() == DisturbanceKind.NODE_LOSS,
+                        one::describe);
                 assertFalse(
                         all.subList(one.index(), all.size()).stream().anyMatch(one::collidesWith),
                         one::describe);
@@ -36,6 +38,28 @@ class DisturbanceSequenceTest {
         }
 
         assertEquals(EnumSet.allOf(DisturbanceKind.class), kinds);
+    }
+
+    @Test
+    void shouldLoseASecondOfFiveNodesJustBeforeARecoveryInEachFourthSeed() {
+        for (long seed = 4; seed <= 80; seed += 4) {
+            DisturbanceSequence sequence = DisturbanceSequence.of(seed, MILLIS);
+            Disturbance second = sequence.disturbances().get(1);
+            long distanceMillis = HaServices.RECOVERY_EVERY.toMillis() - second.startMillis();
+
+            assertEquals(5, sequence.nodeCount());
+            assertEquals(3, sequence.healthyMajority().size());
+            assertTrue(sequence.healthyMajority().contains(HaServices.MANAGER_NODE));
+            assertTrue(distanceMillis >= 0 && distanceMillis < 10_000, second::describe);
+            assertTrue(second.durationMillis() > 60_000, second::describe);
+        }
+    }
+
+    @Test
+    void shouldHaveNoHealthyMajorityIfMostNodesAreDisturbed() {
+        Disturbance cut = new Disturbance(1, DisturbanceKind.PAIR_CUT, List.of(1, 2), 0, 0, 1);
+
+        assertEquals(Set.of(), new DisturbanceSequence(3, List.of(cut)).healthyMajority());
     }
 
     @Test

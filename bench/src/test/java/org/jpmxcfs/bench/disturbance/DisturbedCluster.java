@@ -12,11 +12,11 @@ import org.jpmxcfs.fuse.it.corosync.CorosyncDaemon;
 import org.jpmxcfs.fuse.it.corosync.CorosyncLan;
 import org.jpmxcfs.fuse.it.corosync.GroupNode;
 import org.jpmxcfs.fuse.it.corosync.MixedCluster;
+import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 
-/** Three nodes of either program, with jumbo frames and a disk each. */
+/** The nodes of either program, with jumbo frames and a disk each. */
 final class DisturbedCluster implements AutoCloseable {
-    static final int NODES = 3;
     static final int JUMBO_MTU = 9000;
 
     private static final long DISK_BYTES = 1L << 30;
@@ -35,8 +35,8 @@ final class DisturbedCluster implements AutoCloseable {
         }
     }
 
-    static DisturbedCluster ofRaft() throws Exception {
-        Cluster raft = Cluster.of(DisturbedCluster.class, NODES, "-XX:TieredStopAtLevel=1");
+    static DisturbedCluster ofRaft(int nodeCount) throws Exception {
+        Cluster raft = Cluster.of(DisturbedCluster.class, nodeCount, "-XX:TieredStopAtLevel=1");
         List<DisturbedNode> nodes = new ArrayList<>();
         for (Member member : raft.members()) {
             member.stop();
@@ -45,19 +45,30 @@ final class DisturbedCluster implements AutoCloseable {
         return new DisturbedCluster(raft::close, nodes);
     }
 
-    static DisturbedCluster ofPmxcfs() throws IOException {
+    static DisturbedCluster ofPmxcfs(int nodeCount) throws IOException {
         MixedCluster peers =
                 MixedCluster.of(
                         DisturbanceBenchmark.class,
-                        NODES,
+                        nodeCount,
                         0,
                         CorosyncLan.Transport.KNET_PROXMOX_TOKEN);
+        if (!isRealTime(peers.processes(1).get(1))) {
+            peers.close();
+            throw new IOException(
+                    "Corosync did not get the real-time priority that a fair comparison needs; run this where 'chrt -r 1 true' succeeds");
+        }
         List<DisturbedNode> nodes = new ArrayList<>();
-        for (int id = 1; id <= NODES; id++) {
+        for (int id = 1; id <= nodeCount; id++) {
             peers.nodes().get(id - 1).stop();
             nodes.add(new PmxcfsMember(peers, id));
         }
         return new DisturbedCluster(peers::close, nodes);
+    }
+
+    private static boolean isRealTime(ProcessHandle process) {
+        return CommandRun.of("chrt", "--pid", String.valueOf(process.pid()))
+                .out()
+                .contains("SCHED_RR");
     }
 
     List<DisturbedNode> nodes() {
@@ -66,7 +77,7 @@ final class DisturbedCluster implements AutoCloseable {
 
     /** The node so many places further on, where the first follows the last. */
     DisturbedNode after(DisturbedNode node, int places) {
-        return nodes.get((node.number() - 1 + places) % NODES);
+        return nodes.get((node.number() - 1 + places) % nodes.size());
     }
 
     SlowDisks disks() {

@@ -16,7 +16,9 @@ abstract class DisturbedNode {
     private final Lan.Host host;
     private final LoopDisk disk;
     private final AtomicInteger daemonEnds = new AtomicInteger();
+    private final AtomicInteger pauses = new AtomicInteger();
     private volatile boolean isUp;
+    private volatile long bootNanos = System.nanoTime();
 
     /** The daemon must be stopped. */
     DisturbedNode(Lan.Host host, LoopDisk disk) {
@@ -58,6 +60,16 @@ abstract class DisturbedNode {
         return daemonEnds.get();
     }
 
+    /** Changes before the daemon ends or is paused, which interrupts a call of any program. */
+    final int interruptions() {
+        return daemonEnds.get() + pauses.get();
+    }
+
+    /** When the node last came back from its loss. Nothing is expected of it before that. */
+    final long bootNanos() {
+        return bootNanos;
+    }
+
     /** Reads the quorum flag as Proxmox does. */
     final boolean isQuorate() throws IOException {
         return Files.getPosixFilePermissions(path("local"), LinkOption.NOFOLLOW_LINKS)
@@ -81,8 +93,21 @@ abstract class DisturbedNode {
         killProcesses();
     }
 
+    /** The other nodes get no sign of it, not even the reset of a connection. */
+    final void lose() throws IOException {
+        host.unplug();
+        kill();
+    }
+
+    final void boot() throws IOException {
+        bootNanos = System.nanoTime();
+        host.plugIn();
+        start();
+    }
+
     final void pause() throws IOException {
         isUp = false;
+        pauses.incrementAndGet();
         processes().forEach(process -> Member.signal(process, "STOP"));
     }
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -33,22 +35,27 @@ final class DisturbedRun {
     ClientReport apply(DisturbanceSequence sequence)
             throws IOException, InterruptedException, ExecutionException {
         prepareTree();
-        Observations seen = new Observations();
-        ProxmoxClients clients = new ProxmoxClients(cluster, seen);
-        List<Future<Void>> running = submit(clients.tasks());
+        Observations seen =
+                new Observations(
+                        cluster.nodes(), new GuestMoves(holdersSeenBy(cluster.nodes().get(0))));
+        Attempts attempts = new Attempts(seen);
+        List<Callable<Void>> clients =
+                new ArrayList<>(new ProxmoxClients(cluster, seen, attempts).tasks());
+        clients.addAll(new HaServices(cluster, seen, attempts).tasks());
+        List<Future<Void>> running = submit(clients);
         boolean hasRecovered;
         try {
             await(submit(sequence.tasksFor(cluster)));
             hasRecovered = awaitRecovery(seen);
         } finally {
-            clients.stop();
+            attempts.stop();
         }
         seen.stopClocks();
         if (!hasRecovered) {
-            return seen.report(0, false);
+            return seen.report(0, sequence.healthyMajority(), false);
         }
         await(running);
-        return seen.report(countLost(seen), true);
+        return seen.report(countLost(seen), sequence.healthyMajority(), true);
     }
 
     private void prepareTree() throws IOException {
@@ -59,11 +66,15 @@ final class DisturbedRun {
             makeEmpty(first.path(ProxmoxClients.guestsOf(node)));
         }
         for (DisturbedNode node : cluster.nodes()) {
-            write(first.path(ProxmoxClients.guest(node, node)), "cores: 1\n");
+            write(
+                    first.path(ProxmoxClients.guestsOf(node) + "/" + ProxmoxClients.guestOf(node)),
+                    "cores: 1\n");
         }
         makeEmpty(first.path(ProxmoxClients.COUNTER_LOCK).getParent());
         write(first.path(ProxmoxClients.COUNTER), "0");
         write(first.path(ProxmoxClients.CONSTANT), ProxmoxClients.CONTENT);
+        synchronizeNodes();
+        HaServices.setUp(cluster);
         synchronizeNodes();
     }
 
@@ -107,18 +118,20 @@ final class DisturbedRun {
             for (Map.Entry<String, String> saved : seen.savedFiles.entrySet()) {
                 lost += holds(node.path(saved.getKey()), saved.getValue()) ? 0 : 1;
             }
-            for (DisturbedNode home : cluster.nodes()) {
-                lost += countCopiesOfGuest(node, home) == 1 ? 0 : 1;
-            }
+            lost += seen.moves.countMisplaced(holdersSeenBy(node));
             most = Math.max(most, lost);
         }
-        return repeatedValues + most;
+        return repeatedValues + seen.moves.countReverted() + most;
     }
 
-    private long countCopiesOfGuest(DisturbedNode reader, DisturbedNode home) {
-        return cluster.nodes().stream()
-                .filter(holder -> Files.exists(reader.path(ProxmoxClients.guest(home, holder))))
-                .count();
+    private Map<String, List<Integer>> holdersSeenBy(DisturbedNode reader) throws IOException {
+        Map<String, List<Integer>> holders = new HashMap<>();
+        for (DisturbedNode holder : cluster.nodes()) {
+            for (String guest : ProxmoxClients.listGuests(reader, holder)) {
+                holders.computeIfAbsent(guest, name -> new ArrayList<>()).add(holder.number());
+            }
+        }
+        return holders;
     }
 
     private static boolean holds(Path file, String content) throws IOException {

@@ -1,13 +1,13 @@
 package org.jpmxcfs.bench.disturbance;
 
-import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -15,20 +15,37 @@ import java.util.stream.Stream;
 final class Observations {
     private static final double WATCHDOG_SECONDS = 60;
 
+    /** The updates of one HA service; its node is reset if they stop. */
+    private record Watchdog(int node, Gaps updates) {}
+
     /** The content of each file whose save was acknowledged, by its path. */
     final Map<String, String> savedFiles = new ConcurrentHashMap<>();
 
     /** The acknowledged values of the counter; each may occur once. */
     final Queue<Integer> counterValues = new ConcurrentLinkedQueue<>();
 
-    final AtomicInteger moves = new AtomicInteger();
+    final GuestMoves moves;
     final AtomicInteger staleReads = new AtomicInteger();
     final AtomicInteger quorumLosses = new AtomicInteger();
 
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
-    private final Gaps anySave = new Gaps();
-    private final List<Gaps> saves = forEachNode();
-    private final List<Gaps> renewals = forEachNode();
+    private final Gaps anySave;
+    private final List<Gaps> saves;
+    private final List<Watchdog> watchdogs = new CopyOnWriteArrayList<>();
+
+    Observations(List<DisturbedNode> nodes, GuestMoves moves) {
+        this.moves = moves;
+        long startNanos = System.nanoTime();
+        anySave = new Gaps(System::nanoTime, () -> startNanos);
+        saves = nodes.stream().map(Observations::gapsOf).toList();
+    }
+
+    /** Opens a watchdog on a node. The service marks each update in the result. */
+    Gaps openWatchdog(DisturbedNode node) {
+        Gaps updates = gapsOf(node);
+        watchdogs.add(new Watchdog(node.number(), updates));
+        return updates;
+    }
 
     void saved(DisturbedNode node, String path, String content) {
         savedFiles.put(path, content);
@@ -36,44 +53,50 @@ final class Observations {
         saves.get(node.number() - 1).mark();
     }
 
-    void renewed(DisturbedNode node) {
-        renewals.get(node.number() - 1).mark();
+    void failed(DisturbedNode node, String what, int calls) {
+        failures.merge("node" + node.number() + " " + what, calls, Integer::sum);
     }
 
-    void failed(DisturbedNode node, String activity, IOException error) {
-        String reason =
-                error instanceof FileSystemException named ? named.getReason() : error.getMessage();
-        String name = reason == null ? error.getClass().getSimpleName() : reason;
-        failures.merge("node" + node.number() + " " + activity + ": " + name, 1, Integer::sum);
-    }
-
-    /** Whether each node has saved a file and renewed its lock after this moment. */
+    /** Whether each node has saved a file and updated its watchdogs after this moment. */
     boolean allWorkSince(long nanos) {
-        return Stream.concat(saves.stream(), renewals.stream())
-                .allMatch(gaps -> gaps.hasMarkSince(nanos));
+        return gapsOfNodes().allMatch(gaps -> gaps.hasMarkSince(nanos));
     }
 
-    /** Counts the time since the last save and renewal, which would otherwise be left out. */
+    /** Counts the time since the last save and update, which would otherwise be left out. */
     void stopClocks() {
         anySave.mark();
-        renewals.forEach(Gaps::mark);
+        gapsOfNodes().forEach(Gaps::mark);
     }
 
-    ClientReport report(int lost, boolean hasRecovered) {
-        List<Double> unrenewed = renewals.stream().map(Gaps::longestSeconds).toList();
+    ClientReport report(int lost, Set<Integer> healthyNodes, boolean hasRecovered) {
+        List<Integer> resetNodes =
+                watchdogs.stream()
+                        .filter(watchdog -> watchdog.updates().longestSeconds() >= WATCHDOG_SECONDS)
+                        .map(Watchdog::node)
+                        .distinct()
+                        .toList();
         return new ClientReport(
-                savedFiles.size() + counterValues.size() + moves.get(),
+                savedFiles.size() + counterValues.size() + moves.countAcknowledged(),
                 lost,
                 new TreeMap<>(failures),
                 staleReads.get(),
                 quorumLosses.get(),
                 anySave.longestSeconds(),
-                unrenewed.stream().reduce(0.0, Math::max),
-                (int) unrenewed.stream().filter(seconds -> seconds >= WATCHDOG_SECONDS).count(),
+                saves.stream().mapToDouble(Gaps::outageSeconds).sum(),
+                watchdogs.stream()
+                        .mapToDouble(one -> one.updates().longestSeconds())
+                        .max()
+                        .orElse(0),
+                resetNodes.size(),
+                (int) resetNodes.stream().filter(healthyNodes::contains).count(),
                 hasRecovered);
     }
 
-    private static List<Gaps> forEachNode() {
-        return Stream.generate(Gaps::new).limit(DisturbedCluster.NODES).toList();
+    private Stream<Gaps> gapsOfNodes() {
+        return Stream.concat(saves.stream(), watchdogs.stream().map(Watchdog::updates));
+    }
+
+    private static Gaps gapsOf(DisturbedNode node) {
+        return new Gaps(System::nanoTime, node::bootNanos);
     }
 }

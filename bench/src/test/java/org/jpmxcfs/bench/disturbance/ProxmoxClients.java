@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * The clients on all nodes of a cluster, which use it as Proxmox VE does. A call that waits blocks
@@ -29,24 +30,20 @@ final class ProxmoxClients {
     private static final long SAVE_MILLIS = 300;
     private static final long COUNT_MILLIS = 700;
     private static final long MOVE_MILLIS = 1_000;
-    private static final long RENEW_MILLIS = 5_000;
     private static final long READ_MILLIS = 200;
 
     /** After a move, ssh and Perl take at least this long to start a command on the target. */
     private static final long REMOTE_COMMAND_MILLIS = 200;
 
-    private interface Activity {
-        void run() throws IOException, InterruptedException;
-    }
-
     private final DisturbedCluster cluster;
     private final Observations seen;
-    private final Set<DisturbedNode> migrating = ConcurrentHashMap.newKeySet(); // by home
-    private volatile boolean isStopped;
+    private final Attempts attempts;
+    private final Set<String> migrating = ConcurrentHashMap.newKeySet();
 
-    ProxmoxClients(DisturbedCluster cluster, Observations seen) {
+    ProxmoxClients(DisturbedCluster cluster, Observations seen, Attempts attempts) {
         this.cluster = cluster;
         this.seen = seen;
+        this.attempts = attempts;
     }
 
     static String savesOf(DisturbedNode node) {
@@ -57,12 +54,19 @@ final class ProxmoxClients {
         return "nodes/node" + node.number() + "/qemu-server";
     }
 
-    /** The file of the guest that starts on {@code home}, while it is on {@code holder}. */
-    static String guest(DisturbedNode home, DisturbedNode holder) {
-        return guestsOf(holder) + "/10" + home.number() + ".conf";
+    /** The name of the file of the migrating guest that starts on this node. */
+    static String guestOf(DisturbedNode home) {
+        return "10" + home.number() + ".conf";
     }
 
-    /** One task for each client; they return after {@link #stop}. */
+    /** The names of the guests' files of {@code holder}, as {@code reader} sees them. */
+    static List<String> listGuests(DisturbedNode reader, DisturbedNode holder) throws IOException {
+        try (Stream<Path> files = Files.list(reader.path(guestsOf(holder)))) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    /** One task for each client; they return after {@link Attempts#stop}. */
     List<Callable<Void>> tasks() {
         List<Callable<Void>> tasks = new ArrayList<>();
         for (DisturbedNode node : cluster.nodes()) {
@@ -70,42 +74,26 @@ final class ProxmoxClients {
             AtomicInteger quorateDaemon = new AtomicInteger(-1);
             tasks.add(every(SAVE_MILLIS, node, "save", () -> save(node, serial.incrementAndGet())));
             tasks.add(every(COUNT_MILLIS, node, "lock", () -> countUnderLock(node)));
-            tasks.add(every(RENEW_MILLIS, node, "renewal", () -> renewAgentLock(node)));
             tasks.add(every(READ_MILLIS, node, "read", () -> read(node, quorateDaemon)));
-            tasks.add(every(MOVE_MILLIS, node, "move", () -> moveGuest(node)));
+            tasks.add(
+                    () -> {
+                        do {
+                            migrateOneGuest(node);
+                        } while (attempts.pause(MOVE_MILLIS));
+                        return null;
+                    });
         }
         return tasks;
     }
 
-    void stop() {
-        isStopped = true;
-    }
-
-    private Callable<Void> every(long millis, DisturbedNode node, String name, Activity activity) {
+    private Callable<Void> every(
+            long millis, DisturbedNode node, String name, Attempts.Activity activity) {
         return () -> {
-            while (!isStopped) {
-                attempt(node, name, activity);
-                Thread.sleep(millis);
-            }
+            do {
+                attempts.run(node, name, millis, activity);
+            } while (attempts.pause(millis));
             return null;
         };
-    }
-
-    /**
-     * A call that the end of its own daemon interrupts fails with any program: it is no failure.
-     */
-    private void attempt(DisturbedNode node, String name, Activity activity)
-            throws InterruptedException {
-        int daemonEnds = node.daemonEnds();
-        try {
-            if (node.isUp()) {
-                activity.run();
-            }
-        } catch (IOException e) {
-            if (node.daemonEnds() == daemonEnds) {
-                seen.failed(node, name, e);
-            }
-        }
     }
 
     private void save(DisturbedNode node, int serial) throws IOException {
@@ -124,14 +112,6 @@ final class ProxmoxClients {
         }
     }
 
-    private void renewAgentLock(DisturbedNode node) throws IOException {
-        if (!lock(node.path("priv/lock/ha_agent_node" + node.number() + "_lock"))) {
-            throw new IOException("refused");
-        }
-        saveByRename(node, "nodes/node" + node.number() + "/lrm_status", "{}");
-        seen.renewed(node);
-    }
-
     /** {@code quorateDaemon} names the run of the daemon that had quorum at the last read. */
     private void read(DisturbedNode node, AtomicInteger quorateDaemon) throws IOException {
         int daemon = node.daemonEnds();
@@ -148,23 +128,53 @@ final class ProxmoxClients {
      * Moves one guest of this node to the next one, and looks for it there as a migration does. The
      * guest is claimed meanwhile, so that the target does not move it on.
      */
-    private void moveGuest(DisturbedNode source) throws IOException, InterruptedException {
+    private void migrateOneGuest(DisturbedNode source) throws InterruptedException {
         DisturbedNode target = cluster.after(source, 1);
+        List<String> claimed = new ArrayList<>(); // one at most
+        boolean hasSucceeded =
+                attempts.run(
+                        source, "move", MOVE_MILLIS, () -> claimAndMove(source, target, claimed));
+        for (String guest : claimed) {
+            if (hasSucceeded) {
+                Thread.sleep(REMOTE_COMMAND_MILLIS);
+                String path = guestsOf(target) + "/" + guest;
+                attempts.run(target, "read", MOVE_MILLIS, () -> lookForGuest(target, path));
+            }
+            migrating.remove(guest);
+        }
+    }
+
+    private void claimAndMove(DisturbedNode source, DisturbedNode target, List<String> claimed)
+            throws IOException {
         for (DisturbedNode home : cluster.nodes()) {
-            Path file = source.path(guest(home, source));
-            if (Files.exists(file) && migrating.add(home)) {
-                try {
-                    Files.move(
-                            file, source.path(guest(home, target)), StandardCopyOption.ATOMIC_MOVE);
-                    seen.moves.incrementAndGet();
-                    Thread.sleep(REMOTE_COMMAND_MILLIS);
-                    attempt(target, "read", () -> lookForGuest(target, guest(home, target)));
-                    return;
-                } finally {
-                    migrating.remove(home);
-                }
+            String guest = guestOf(home);
+            if (Files.exists(source.path(guestsOf(source)).resolve(guest))
+                    && migrating.add(guest)) {
+                claimed.add(guest);
+                move(seen.moves, source, guest, source, target);
+                return;
             }
         }
+    }
+
+    /** Moves a guest on the mount of {@code mover}, and records the outcome. */
+    static void move(
+            GuestMoves moves,
+            DisturbedNode mover,
+            String guest,
+            DisturbedNode source,
+            DisturbedNode target)
+            throws IOException {
+        try {
+            Files.move(
+                    mover.path(guestsOf(source)).resolve(guest),
+                    mover.path(guestsOf(target)).resolve(guest),
+                    StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            moves.failed(guest, source.number(), target.number());
+            throw e;
+        }
+        moves.acknowledged(guest, source.number(), target.number());
     }
 
     private void lookForGuest(DisturbedNode target, String path) throws IOException {

@@ -45,6 +45,11 @@ public final class CorosyncLan implements AutoCloseable {
             this.crypto = crypto;
             this.token = token;
         }
+
+        /** Comparisons with Proxmox's settings also have its real-time priority for Corosync. */
+        private boolean isRealTime() {
+            return this == UDPU_PROXMOX_TOKEN || this == KNET_PROXMOX_TOKEN;
+        }
     }
 
     private static final int KEY_BYTES = 256;
@@ -134,7 +139,7 @@ public final class CorosyncLan implements AutoCloseable {
           %s
         }
         system {
-          sched_rr: no
+          sched_rr: %s
           move_to_root_cgroup: no
           state_dir: /run/state
         }
@@ -144,7 +149,13 @@ public final class CorosyncLan implements AutoCloseable {
         }
         """
                 .formatted(
-                        version, transport.line, transport.token, transport.crypto, nodes, twoNode)
+                        version,
+                        transport.line,
+                        transport.token,
+                        transport.crypto,
+                        nodes,
+                        twoNode,
+                        transport.isRealTime() ? "yes" : "no")
                 .replace("KEY", root.resolve("authkey").toString());
     }
 

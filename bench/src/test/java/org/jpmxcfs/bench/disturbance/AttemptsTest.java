@@ -1,0 +1,22 @@
+package org.jpmxcfs.bench.disturbance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What refusals and waits cost a client that calls every 500 ms. */
+class AttemptsTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a quick success, false, 3, 0",
+        "a wait that Proxmox sits out, false, 9999, 0",
+        "a quick refusal, true, 3, 1",
+        "a refusal after a wait, true, 5000, 11",
+        "a success after 29 s, false, 29000, 59"
+    })
+    void shouldCountALongWaitLikeRefusalsForTheSameTime(
+            String what, boolean isRefused, long tookMillis, int failures) {
+        assertEquals(failures, Attempts.countFailures(isRefused, tookMillis, 500), what);
+    }
+}
