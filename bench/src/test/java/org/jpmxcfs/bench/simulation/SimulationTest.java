@@ -57,7 +57,17 @@ class SimulationTest {
      * 2726907685228594856: a simulated crash that a slow disk had delayed beyond the end of faults.
      */
     @ParameterizedTest
-    @ValueSource(longs = {735, 110453, 35754278932L, 221658, 32020031430L, 911025405, 2000006844, 2726907685228594856L})
+    @ValueSource(
+            longs = {
+                735,
+                110453,
+                35754278932L,
+                221658,
+                32020031430L,
+                911025405,
+                2000006844,
+                2726907685228594856L
+            })
     void shouldKeepWhatOnceWasBroken(long seed) {
         Simulation run = Simulation.run(seed);
 
