@@ -249,6 +249,8 @@ class TabGapsTest {
         assertEquals(List.of("history", "vm 101"), rows.stream().map(Row::object).toList());
         assertEquals(1, gaps.size(), gaps::toString);
         assertTrue(gaps.get(0).contains("not recorded from "), gaps::toString);
+        assertEquals(
+                gaps, history().out().lines().filter(line -> line.contains("taken over")).toList());
     }
 
     private CommandRun history(String... options) {

@@ -37,6 +37,7 @@ public final class HistoryOutput {
     private final RemovedVersions removed;
     private final TextTable table = new TextTable("CHANGE", "NAME", "TIME", "BY", "OBJECT", "WHAT");
     private long count;
+    private String toldCause = ""; // of the last gap
 
     public HistoryOutput(
             PrintWriter out,
@@ -100,14 +101,14 @@ public final class HistoryOutput {
     /** The line of a gap takes the place of that which says why the tree was replaced. */
     private List<Line> lines(Change change, Optional<Coverage.Gap> gap) {
         List<Line> lines = new ArrayList<>(words.apply(change));
-        ChangeHead head = change.head();
+        String why = Printable.line(change.head().takeover().orElse(""));
         if (gap.isPresent()) {
-            String why = Printable.line(head.takeover().orElse(""));
             lines.removeIf(line -> line.object().equals(TREE));
             boolean isTold = lines.stream().anyMatch(line -> line.what().endsWith(why));
             String what = gap.get().words(ZoneId.systemDefault()) + (isTold ? "" : "; " + why);
             lines.add(0, new Line(Coverage.Gap.OBJECT, what));
-        } else if (head.by().isKnown() && lines.size() > 1) {
+            toldCause = why;
+        } else if (why.equals(toldCause) && lines.size() > 1) {
             lines.removeIf(line -> line.object().equals(TREE));
         }
         return lines;

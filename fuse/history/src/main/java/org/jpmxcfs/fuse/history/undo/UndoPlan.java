@@ -44,7 +44,7 @@ public record UndoPlan(
 
     /** The note of a selection without changes. */
     public static final String NO_MATCH =
-            "no change matches the selection; 'jpmxcfs history' also lists those without a known user";
+            "no change matches the selection; 'jpmxcfs history' lists all";
 
     /** A change that stays, with the reason and the remedy. */
     public record Skipped(ChangeHead change, RefusedException refusal) {
