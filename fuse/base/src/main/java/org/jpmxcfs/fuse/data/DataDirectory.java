@@ -29,6 +29,11 @@ public record DataDirectory(Path path) {
         return HistoryIndex.in(journal()).resolve("objects.db");
     }
 
+    /** Which entries are one change. Unlike the view, it cannot be derived again. */
+    public Path changeBounds() {
+        return journal().resolve(".changes/bounds.db");
+    }
+
     /** The state that the journal begins with. */
     public Path base() {
         return path.resolve("base.db");

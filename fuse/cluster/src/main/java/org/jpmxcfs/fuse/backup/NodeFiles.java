@@ -37,6 +37,7 @@ import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
@@ -119,6 +120,12 @@ public final class NodeFiles {
                 if (HISTORY.matcher(name.toString()).matches()) {
                     copy(file, Manifest.JOURNAL + name, Part.TREE);
                 }
+            }
+            if (Files.exists(data.changeBounds())) {
+                String name = Manifest.JOURNAL + data.journal().relativize(data.changeBounds());
+                Files.createDirectories(target.resolve(name).getParent());
+                Backups.copyWhole(data.changeBounds(), target.resolve(name));
+                add(name, data.changeBounds(), Part.TREE);
             }
             if (Files.exists(data.base())) {
                 copy(data.base(), Manifest.BASE, Part.TREE);

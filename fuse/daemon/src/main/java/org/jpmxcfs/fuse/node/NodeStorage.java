@@ -26,6 +26,7 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.past.ChangeBounds;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
@@ -138,6 +139,7 @@ final class NodeStorage extends NodePart {
         started(stored.afterwards());
         journal = started(stored.journal());
         materializer = started(stored.materializer());
+        ChangeBounds.begin(config.data(), journal.lastIndex());
         StartDecision decision = StartDecision.of(found.withTree(tree()));
         if (decision.mode() == Mode.REFUSED) {
             throw new UserException(decision.summary());

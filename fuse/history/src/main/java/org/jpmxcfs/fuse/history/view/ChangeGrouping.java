@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.view.GroupingRule.Contact;
@@ -42,22 +43,45 @@ final class ChangeGrouping {
         }
     }
 
+    private record Saver(int origin, long pid) {}
+
     private record Task(int origin, String user, String task) {}
 
     private final Map<Long, OpenChange> open = new LinkedHashMap<>(); // ordered by their last steps
     private final Map<String, OpenChange> byPath = new HashMap<>();
     private final Map<ProcessId, OpenChange> byProcess = new HashMap<>();
     private final Map<Task, OpenChange> byTask = new HashMap<>();
+    private final Map<Saver, OpenChange> bySaver = new HashMap<>();
 
     /**
      * A step that is no state transfer, with its author as far as it is known.
      *
      * @param seconds see {@link StepReader.Step#seconds}
      */
-    record Next(Entry entry, RequestId request, long seconds, List<FileStep> files) {}
+    record Next(
+            Entry entry, RequestId request, long seconds, List<FileStep> files, SaveTrace trace) {}
 
-    /** The change that a step continues, if there is one. */
-    Optional<OpenChange> continuedBy(Next step) {
+    /**
+     * The change that a step continues, if there is one.
+     *
+     * @param kept the change that it has been shown in. The rules apply only if that cannot be
+     *     continued, as after retention has deleted its first step.
+     */
+    Optional<OpenChange> continuedBy(Next step, OptionalLong kept) {
+        if (kept.isEmpty()) {
+            return byRules(step);
+        }
+        if (kept.getAsLong() == step.entry().index()) {
+            return Optional.empty();
+        }
+        return find(kept.getAsLong())
+                .filter(
+                        change ->
+                                !change.isTransfer && !facts(change, step).has(Contact.INTERLEAVED))
+                .or(() -> byRules(step));
+    }
+
+    private Optional<OpenChange> byRules(Next step) {
         List<FileStep> files = step.files();
         Author by = step.entry().by();
         int origin = step.entry().origin();
@@ -71,6 +95,9 @@ final class ChangeGrouping {
         }
         candidates.add(newestOf(new ProcessId(origin, by.pid())));
         candidates.add(byTask.get(new Task(origin, by.apiUser(), by.apiRequest())));
+        Optional.ofNullable(bySaver.get(new Saver(origin, step.trace().pid())))
+                .filter(change -> change.sharesLockWith(step.trace()))
+                .ifPresent(candidates::add);
         files.forEach(file -> candidates.add(byPath.get(file.path())));
         return candidates.stream()
                 .filter(Objects::nonNull)
@@ -104,13 +131,17 @@ final class ChangeGrouping {
             byTask.put(
                     new Task(change.origin, change.by.apiUser(), change.by.apiRequest()), change);
         }
+        if (change.saver != 0) {
+            bySaver.put(new Saver(change.origin, change.saver), change);
+        }
         if (open.size() > OPEN_MAX) {
             OpenChange oldest = open.values().iterator().next();
             open.remove(oldest.id);
             oldest.paths.keySet().forEach(path -> byPath.remove(path, oldest));
         }
         // A change may be there under the authors of several steps, so these are swept.
-        if (byProcess.size() + byTask.size() > 8 * OPEN_MAX) {
+        if (byProcess.size() + byTask.size() + bySaver.size() > 8 * OPEN_MAX) {
+            bySaver.values().removeIf(old -> !open.containsKey(old.id));
             byProcess.values().removeIf(old -> !open.containsKey(old.id));
             byTask.values().removeIf(old -> !open.containsKey(old.id));
         }
@@ -131,6 +162,9 @@ final class ChangeGrouping {
         files.forEach(file -> contacts.addAll(contacts(change, file)));
         if (files.stream().anyMatch(file -> beginsNextSave(change, step, file))) {
             contacts.add(Contact.NEXT_SAVE);
+        }
+        if (change.sharesLockWith(step.trace())) {
+            contacts.add(Contact.SAME_LOCK);
         }
         boolean setsTime = next.mutation() instanceof Mutation.SetMtime;
         return new GroupingRule.Facts(

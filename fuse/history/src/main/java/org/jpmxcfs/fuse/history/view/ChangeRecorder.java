@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -36,10 +37,16 @@ final class ChangeRecorder {
     private final DerivedDatabase database;
     private final ViewIds ids;
     private final ObjectRecorder objects;
+    private final long firstNewEntry;
     private ChangeGrouping grouping = new ChangeGrouping();
 
-    /** Continues a view, so that a restart divides no change. */
-    ChangeRecorder(DerivedDatabase database) throws IOException {
+    /**
+     * Continues a view, so that a restart divides no change.
+     *
+     * @param firstNewEntry see {@link org.jpmxcfs.fuse.past.ChangeBounds#firstEntry}
+     */
+    ChangeRecorder(DerivedDatabase database, long firstNewEntry) throws IOException {
+        this.firstNewEntry = firstNewEntry;
         this.database = database;
         this.ids = new ViewIds(database);
         this.objects = new ObjectRecorder(database, ids);
@@ -52,7 +59,10 @@ final class ChangeRecorder {
         grouping = new ChangeGrouping();
         List<OpenChange> newestFirst =
                 database.list(
-                        "SELECT %s, c.request, c.seconds, c.first_seconds FROM %s ORDER BY c.number DESC LIMIT ?"
+                        """
+                        SELECT %s, c.request, c.seconds, c.first_seconds, c.saver, c.lock,
+                            (SELECT version FROM steps WHERE entry = c.number)
+                        FROM %s ORDER BY c.number DESC LIMIT ?"""
                                 .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
                         this::reopened,
                         ChangeGrouping.OPEN_MAX);
@@ -93,6 +103,9 @@ final class ChangeRecorder {
         change.timeMillis = head.timeMillis();
         change.request = new RequestId(row.number(ChangeReader.HEAD_COLUMN_COUNT + 1));
         change.seconds = row.number(ChangeReader.HEAD_COLUMN_COUNT + 2);
+        change.saver = row.number(ChangeReader.HEAD_COLUMN_COUNT + 4);
+        change.lock = row.number(ChangeReader.HEAD_COLUMN_COUNT + 5);
+        change.version = row.number(ChangeReader.HEAD_COLUMN_COUNT + 6);
         database.visit(
                 "SELECT p.path, f.now, f.is_opaque, f.was FROM files f JOIN paths p ON p.id = f.path WHERE f.change = ?",
                 file -> {
@@ -152,7 +165,12 @@ final class ChangeRecorder {
         }
     }
 
-    void record(Step step, Optional<LateAuthor> late) throws IOException {
+    /**
+     * Records a step, and returns the id of its change.
+     *
+     * @param kept the change that it has been shown in, if any
+     */
+    long record(Step step, Optional<LateAuthor> late, OptionalLong kept) throws IOException {
         Entry written = late.map(named -> madeBy(step.entry(), named.by())).orElse(step.entry());
         Entry entry = step.undo().apply(written);
         RequestId request =
@@ -164,9 +182,11 @@ final class ChangeRecorder {
         if (step.transfer().isEmpty()) {
             List<FileStep> files = parse(parts.get(0), entry.index());
             parts = List.of(parser -> files); // parsed only once
+            SaveTrace trace = entry.index() < firstNewEntry ? SaveTrace.NONE : step.trace();
             continued =
                     grouping.continuedBy(
-                            new ChangeGrouping.Next(entry, request, step.seconds(), files));
+                            new ChangeGrouping.Next(entry, request, step.seconds(), files, trace),
+                            kept);
         }
         OpenChange change =
                 continued.orElseGet(
@@ -178,6 +198,7 @@ final class ChangeRecorder {
                                         step.seconds()));
         change.number = entry.index();
         change.timeMillis = entry.timeMillis();
+        change.noteSave(step.trace(), step.version());
         boolean setsTime = entry.mutation() instanceof Mutation.SetMtime;
         change.seconds = setsTime ? Math.max(change.seconds, step.seconds()) : step.seconds();
         if (isMoreSpecific(entry.by(), change.by)) {
@@ -190,7 +211,7 @@ final class ChangeRecorder {
             database.run("DELETE FROM change_log WHERE id = ?", change.id);
         }
         database.run(
-                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                 change.id,
                 change.number,
                 entry.timeMillis(),
@@ -202,7 +223,9 @@ final class ChangeRecorder {
                 step.transfer().map(StepReader.StateTransfer::reason).orElse(null),
                 change.seconds,
                 change.firstSeconds,
-                change.client);
+                change.client,
+                change.saver,
+                change.lock);
         database.run(
                 "INSERT INTO steps VALUES (?, ?, ?, ?)",
                 entry.index(),
@@ -225,6 +248,7 @@ final class ChangeRecorder {
             files.forEach(file -> paths.add(file.path()));
         }
         grouping.add(change, paths);
+        return change.id;
     }
 
     private static Entry madeBy(Entry entry, Author by) {

@@ -23,6 +23,11 @@ enum GroupingRule {
     /** Keeps the promise that a change has one version of each file before it, and one after it. */
     INTERLEAVED(false, facts -> facts.has(Contact.INTERLEAVED)),
 
+    /**
+     * A script's requests follow each other too fast for the access log to tell their saves apart.
+     */
+    SAME_LOCK(true, facts -> facts.has(Contact.SAME_LOCK) && facts.mayBeTask()),
+
     SAME_TASK(
             true,
             facts ->
@@ -88,6 +93,8 @@ enum GroupingRule {
         INTERLEAVED,
         /** The change has left a guest with the lock of a task. */
         LOCKED,
+        /** One process has saved in both, and has held one cluster lock meanwhile. */
+        SAME_LOCK,
         /** The change has renamed a file, and left its path empty. */
         MOVED_AWAY,
         /** Both touch one file, and the step destroys no guest by it. */

@@ -33,6 +33,7 @@ import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 
 /**
@@ -168,7 +169,7 @@ public final class HistoryView implements AutoCloseable {
                     }
                 };
         try {
-            return updated(data, data.view(), progress, hasSpace);
+            return updated(data, data.view(), data.changeBounds(), progress, hasSpace);
         } catch (StoreException | FileSystemException unusable) {
             return temporary(data, progress, freeBytes);
         }
@@ -197,9 +198,14 @@ public final class HistoryView implements AutoCloseable {
         // The open files stay readable after the directory is deleted.
         try (ScratchDirectory scratch = new ScratchDirectory()) {
             Path directory = scratch.path();
+            Path bounds = directory.resolve(data.changeBounds().getFileName());
+            if (Files.exists(data.changeBounds())) {
+                LiveDatabase.copy(data.changeBounds(), bounds);
+            }
             return updated(
                     data,
                     directory.resolve(data.view().getFileName()),
+                    bounds,
                     progress,
                     () -> requireSpace(data, directory, freeBytes.applyAsLong(directory)));
         }
@@ -216,9 +222,9 @@ public final class HistoryView implements AutoCloseable {
     }
 
     private static HistoryView updated(
-            DataDirectory data, Path file, ProgressListener progress, RoundCheck check)
+            DataDirectory data, Path file, Path bounds, ProgressListener progress, RoundCheck check)
             throws IOException {
-        ViewUpdater updater = new ViewUpdater(data, file, Optional.empty());
+        ViewUpdater updater = new ViewUpdater(data, file, bounds, Optional.empty());
         try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
             EntrySource entries = OpenPast.finalEntries(journal, data);
             long last = entries.lastIndex();

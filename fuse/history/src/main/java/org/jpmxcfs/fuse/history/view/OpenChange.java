@@ -56,11 +56,36 @@ final class OpenChange {
     /** The address of its author; empty if it is unknown. */
     String client = "";
 
+    /** The {@linkplain SaveTrace#pid process} that saved in its last step; 0 if none did. */
+    long saver;
+
+    /** The outermost lock that it has saved a file under, and held at its last step; or 0. */
+    long lock;
+
+    /** The version of the tree after its last step. */
+    long version;
+
     OpenChange(long id, int origin, boolean isTransfer, long firstSeconds) {
         this.firstSeconds = firstSeconds;
         this.id = id;
         this.origin = origin;
         this.isTransfer = isTransfer;
+    }
+
+    void noteSave(SaveTrace trace, long versionAfter) {
+        if (!trace.heldLocks().contains(lock) || (trace.ownLock() != 0 && trace.ownLock() < lock)) {
+            lock = trace.ownLock();
+        }
+        saver = trace.pid();
+        version = versionAfter;
+    }
+
+    /** Whether one process made its last step and this save while it held one lock. */
+    boolean sharesLockWith(SaveTrace next) {
+        boolean isOwnLockOlder = next.ownLock() != 0 && next.ownLock() < version;
+        return saver != 0
+                && saver == next.pid()
+                && (isOwnLockOlder || next.heldLocks().contains(lock));
     }
 
     /** Notes what it has found at a path, and what it has left there. */

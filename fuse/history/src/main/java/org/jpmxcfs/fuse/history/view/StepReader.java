@@ -56,6 +56,7 @@ final class StepReader {
             List<Part> parts,
             long sizeBytes,
             Optional<StateTransfer> transfer,
+            SaveTrace trace,
             UnaryOperator<Entry> undo) {}
 
     /**
@@ -256,6 +257,7 @@ final class StepReader {
                         List.of(part),
                         sizeOf(before.values()) + sizeOf(List.of(after)) + sizeOf(entry),
                         Optional.empty(),
+                        SaveTrace.of(change.path(), place, tree),
                         UndoNote.attribution(
                                 entry.timeMillis(),
                                 place,
@@ -323,6 +325,7 @@ final class StepReader {
                         parts(after.keySet(), before, after),
                         sizeOf(before.values()) + sizeOf(after.values()),
                         Optional.of(transfer),
+                        SaveTrace.NONE,
                         UnaryOperator.identity()));
     }
 

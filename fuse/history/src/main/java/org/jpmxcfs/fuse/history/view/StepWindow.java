@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
+import org.jpmxcfs.fuse.past.ChangeBounds;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
@@ -16,6 +18,9 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  * view is rolled back to the first step that gets an author, and continues as if that had been
  * known at once. Steps are written only by {@link #flush} or when they leave the window, so a
  * backlog is recorded once, and without a log.
+ *
+ * <p>Only such an author may regroup steps. Otherwise {@link ChangeBounds} keeps each in its
+ * change.
  */
 final class StepWindow {
     private static final int PARTS_MAX = 1 << 10;
@@ -41,15 +46,22 @@ final class StepWindow {
 
     private final RollbackLog log;
     private final ChangeRecorder recorder;
+    private final ChangeBounds bounds;
     private final Deque<Slot> slots = new ArrayDeque<>();
     private int partCount;
     private long sizeBytes;
+    private long knownIndex; // the slots have the authors of all entries up to this one
     private long recordedIndex; // the view has the steps up to this entry
     private long renamedIndex = NONE; // the oldest recorded step that has got another author
 
     /** A window for a view that has the steps up to an entry. */
-    StepWindow(DerivedDatabase database, ChangeRecorder recorder, long recordedIndex)
+    StepWindow(
+            DerivedDatabase database,
+            ChangeRecorder recorder,
+            ChangeBounds bounds,
+            long recordedIndex)
             throws IOException {
+        this.bounds = bounds;
         this.log = new RollbackLog(database);
         this.recorder = recorder;
         this.recordedIndex = recordedIndex;
@@ -60,6 +72,7 @@ final class StepWindow {
         slots.add(new Slot(step));
         partCount += step.parts().size();
         sizeBytes += step.sizeBytes();
+        knownIndex = step.entry().index();
         trim(step.entry().index());
     }
 
@@ -92,6 +105,7 @@ final class StepWindow {
     void name(LateAuthor late, long index) throws IOException {
         trim(index);
         boolean isNews = index > recordedIndex;
+        long firstNamed = NONE;
         for (Slot slot : slots) {
             int origin = slot.step.entry().origin();
             Author by = slot.late.map(LateAuthor::by).orElse(slot.step.entry().by());
@@ -108,9 +122,14 @@ final class StepWindow {
                                                 by,
                                                 LateAuthor.Source.REPORT,
                                                 late.client()));
-                if (isNews && slot.index() <= recordedIndex) {
-                    renamedIndex = Math.min(renamedIndex, slot.index());
-                }
+                firstNamed = Math.min(firstNamed, slot.index());
+            }
+        }
+        knownIndex = index;
+        if (isNews && firstNamed != NONE) {
+            bounds.reopen(firstNamed, index);
+            if (firstNamed <= recordedIndex) {
+                renamedIndex = Math.min(renamedIndex, firstNamed);
             }
         }
         if (isNews && late.firstIndex() < firstIndex()) {
@@ -148,7 +167,11 @@ final class StepWindow {
     }
 
     private void record(Slot slot) throws IOException {
-        recorder.record(slot.step, slot.late);
+        OptionalLong kept = bounds.changeOf(slot.index(), slot.step.name());
+        long change = recorder.record(slot.step, slot.late, kept);
+        if (kept.isEmpty()) {
+            bounds.put(slot.index(), slot.step.name(), change, knownIndex);
+        }
         recordedIndex = slot.index();
     }
 

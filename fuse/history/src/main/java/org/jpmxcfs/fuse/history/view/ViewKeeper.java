@@ -98,7 +98,8 @@ public final class ViewKeeper implements AutoCloseable {
         this.data = data;
         this.appliedIndex = appliedIndex;
         this.hasLastingChangeAfter = hasLastingChangeAfter;
-        this.updater = new ViewUpdater(data, data.view(), Optional.of(follower));
+        this.updater =
+                new ViewUpdater(data, data.view(), data.changeBounds(), Optional.of(follower));
     }
 
     public void start() {

@@ -7,7 +7,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 13;
+    static final int FORMAT = 14;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -19,7 +19,8 @@ final class ViewSchema {
             """
             -- One row. The view has all entries up to position; later ones may have changed nothing.
             CREATE TABLE state (
-                journal TEXT, redactions INTEGER, base INTEGER, position INTEGER, tree TEXT);
+                journal TEXT, redactions INTEGER, base INTEGER, position INTEGER, tree TEXT,
+                settings TEXT);
             CREATE TABLE nodes (id INTEGER PRIMARY KEY, name TEXT);
             CREATE TABLE authors (
                 id INTEGER PRIMARY KEY, uid INTEGER, login_uid INTEGER, program TEXT, api_user TEXT,
@@ -31,14 +32,16 @@ final class ViewSchema {
             CREATE INDEX texts_by_hash ON texts (hash);
 
             -- The id of a change is its first entry, and its number the last one so far. Of a request
-            -- to the API that is no task there is only a RequestId, because it has values.
+            -- to the API that is no task there is only a RequestId, because it has values. Of
+            -- saver and lock, see OpenChange.
             CREATE TABLE change_log (
                 id INTEGER PRIMARY KEY, number INTEGER, time_millis INTEGER, origin INTEGER,
                 author INTEGER, pid INTEGER, task TEXT, request INTEGER, takeover TEXT,
-                seconds INTEGER, first_seconds INTEGER, client TEXT);
+                seconds INTEGER, first_seconds INTEGER, client TEXT, saver INTEGER, lock INTEGER);
             CREATE INDEX changes_by_number ON change_log (number);
             CREATE INDEX changes_by_time ON change_log (time_millis, number);
-            -- A change has the name of its first step, and is found by that of any step.
+            -- A change has the name of its first step, and is found by that of any step. ChangeBounds
+            -- of later releases reads this table, and the journal and position in the state.
             CREATE TABLE steps (
                 entry INTEGER PRIMARY KEY, change INTEGER, name INTEGER, version INTEGER);
             CREATE INDEX steps_by_name ON steps (name);

@@ -13,6 +13,8 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.history.view.StepReader.Applied;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
+import org.jpmxcfs.fuse.past.ChangeBounds;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
@@ -35,18 +37,24 @@ import org.jpmxcfs.materializer.tree.Tree;
  * JournalFollower}.
  */
 final class ViewUpdater implements AutoCloseable {
-    /** What a view was made of. A redaction changes entries that it has read. */
-    private record Source(String journal, long redactions) {}
+    /**
+     * What a view was made of. A redaction changes entries that it has read.
+     *
+     * @param settings see {@link KnownSettings#digest}; that table says what is a secret
+     */
+    private record Source(String journal, long redactions, String settings) {}
 
     /** The row of the table {@code state}. */
     private record State(Source source, long base, long position, String tree) {}
 
     private final DataDirectory data;
     private final Path file;
+    private final Path boundsFile;
     private final Optional<JournalFollower> follower;
 
     // All null while nothing is open.
     private DerivedDatabase database;
+    private ChangeBounds bounds;
     private Timeline timeline; // also null while it is subscribed
     private StepReader steps;
     private ChangeRecorder recorder;
@@ -62,8 +70,10 @@ final class ViewUpdater implements AutoCloseable {
     private String fingerprint; // of the tree at the position
     private boolean isWriting;
 
-    ViewUpdater(DataDirectory data, Path file, Optional<JournalFollower> follower) {
+    ViewUpdater(
+            DataDirectory data, Path file, Path boundsFile, Optional<JournalFollower> follower) {
         this.data = data;
+        this.boundsFile = boundsFile;
         this.file = file;
         this.follower = follower;
     }
@@ -96,10 +106,15 @@ final class ViewUpdater implements AutoCloseable {
      */
     void advance(EntrySource entries, UUID journal, BooleanSupplier shouldStop) throws IOException {
         try {
-            Source present = new Source(journal.toString(), RedactedEntries.of(data).count());
+            Source present =
+                    new Source(
+                            journal.toString(),
+                            RedactedEntries.of(data).count(),
+                            KnownSettings.digest());
             boolean isOfJournal =
                     database != null
                             && database.isInPlace()
+                            && bounds.isInPlace()
                             && present.equals(source)
                             && position <= entries.lastIndex();
             if (isOfJournal && firstIndex != entries.firstIndex()) {
@@ -150,6 +165,9 @@ final class ViewUpdater implements AutoCloseable {
             Files.createDirectory(file.getParent(), FileTree.OWNER_ONLY);
         }
         requireSpace();
+        bounds = ChangeBounds.open(boundsFile, entries.lastIndex());
+        bounds.adopt(data.view(), journal); // before a view of another release is replaced
+        bounds.dropUpTo(base);
         database = openOrReplace();
         Optional<State> state = ViewSchema.isIn(database) ? state() : Optional.empty();
         if (state.isEmpty() || !resume(state.get(), entries)) {
@@ -160,10 +178,10 @@ final class ViewUpdater implements AutoCloseable {
 
     private Optional<State> state() throws IOException {
         return database.first(
-                "SELECT journal, redactions, base, position, tree FROM state",
+                "SELECT journal, redactions, base, position, tree, settings FROM state",
                 row ->
                         new State(
-                                new Source(row.text(1), row.number(2)),
+                                new Source(row.text(1), row.number(2), row.text(6)),
                                 row.number(3),
                                 row.number(4),
                                 row.text(5)));
@@ -190,8 +208,8 @@ final class ViewUpdater implements AutoCloseable {
             replayTo(base);
             recordStart();
         }
-        recorder = new ChangeRecorder(database);
-        window = new StepWindow(database, recorder, hasNewBase ? beforeWindow : stored);
+        recorder = new ChangeRecorder(database, bounds.firstEntry());
+        window = new StepWindow(database, recorder, bounds, hasNewBase ? beforeWindow : stored);
         replayTo(beforeWindow);
         steps.read(entries, stored, this::apply, () -> false);
         // After a power failure, other entries may have the indexes of those that were lost.
@@ -212,13 +230,14 @@ final class ViewUpdater implements AutoCloseable {
         begin();
         ViewSchema.create(database);
         database.run(
-                "INSERT INTO state VALUES (?, ?, ?, 0, '')",
+                "INSERT INTO state VALUES (?, ?, ?, 0, '', ?)",
                 source.journal(),
                 source.redactions(),
-                base);
+                base,
+                source.settings());
         nodes = Map.of();
-        recorder = new ChangeRecorder(database);
-        window = new StepWindow(database, recorder, base);
+        recorder = new ChangeRecorder(database, bounds.firstEntry());
+        window = new StepWindow(database, recorder, bounds, base);
         recorder.recordBase(steps.everything(), base);
         recordStart();
         recordNodes();
@@ -343,6 +362,7 @@ final class ViewUpdater implements AutoCloseable {
 
     private void commit() throws IOException {
         window.flush(position);
+        bounds.commit(); // before any reader sees the changes
         database.run("UPDATE state SET position = ?, tree = ?", position, fingerprint);
         database.commit();
         isWriting = false;
@@ -372,7 +392,11 @@ final class ViewUpdater implements AutoCloseable {
         position = 0;
         stored = 0;
         isWriting = false;
-        closeTimeline();
+        ChangeBounds open = bounds;
+        bounds = null;
+        try (open) {
+            closeTimeline();
+        }
     }
 
     private void closeTimeline() throws IOException {

@@ -16,6 +16,8 @@ import java.util.Set;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.past.ChangeBounds;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -55,6 +57,7 @@ public final class ClusterStory implements AutoCloseable {
                 ChronicleJournal.open(
                         JournalConfig.of(data.journal(), "boot"),
                         () -> Instant.ofEpochMilli(timeMillis));
+        ChangeBounds.begin(data, lastIndex());
     }
 
     /** Gives the journal the empty base that a daemon would. Retention needs one. */
@@ -109,8 +112,31 @@ public final class ClusterStory implements AutoCloseable {
 
     /** Replaces a file atomically, as Proxmox does. */
     public ClusterStory save(String path, String text) throws IOException {
-        String temporary = path + ".tmp." + by.pid();
+        return saveAs(by.pid(), path, text);
+    }
+
+    /** The same by a process that the author may not show. */
+    public ClusterStory saveAs(int pid, String path, String text) throws IOException {
+        String temporary = path + ".tmp." + pid;
         return write(temporary, text).move(temporary, path);
+    }
+
+    /** Takes one of Proxmox's cluster locks. */
+    public ClusterStory lock(String name) throws IOException {
+        makeParents("priv/lock/" + name);
+        return add(new Mutation.MakeDirectory(Location.of("priv/lock/" + name)));
+    }
+
+    public ClusterStory unlock(String name) throws IOException {
+        return delete("priv/lock/" + name);
+    }
+
+    public ClusterStory append(String path, String text) throws IOException {
+        int offset = files.get(path).length();
+        files.merge(path, text, String::concat);
+        return add(
+                new Mutation.Write(
+                        Location.of(path), offset, text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Saves a file with a part of its text replaced. */
@@ -256,6 +282,14 @@ public final class ClusterStory implements AutoCloseable {
                     .filter(change -> change.head().number() > index)
                     .toList();
         }
+    }
+
+    /** The lines of those changes. */
+    List<String> wordsAfter(long index) throws IOException {
+        return changesAfter(index).stream()
+                .flatMap(change -> ChangeWords.of(change).stream())
+                .map(ChangeWords.Line::toString)
+                .toList();
     }
 
     @Override

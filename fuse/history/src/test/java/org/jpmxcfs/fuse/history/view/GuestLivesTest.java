@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.history.ChangeFilter;
@@ -129,7 +130,7 @@ class GuestLivesTest {
         String second = vm("node2", 200);
         try (DerivedDatabase database = DerivedDatabase.toWrite(directory.resolve("view.db"))) {
             ViewSchema.create(database);
-            ChangeRecorder recorder = new ChangeRecorder(database);
+            ChangeRecorder recorder = new ChangeRecorder(database, 1);
             recorder.recordBase(
                     List.of(
                             parser ->
@@ -161,8 +162,10 @@ class GuestLivesTest {
                                 List.of(parser -> List.of(step)),
                                 0,
                                 Optional.empty(),
+                                SaveTrace.NONE,
                                 UnaryOperator.identity()),
-                        Optional.empty());
+                        Optional.empty(),
+                        OptionalLong.empty());
             }
 
             assertEquals(

@@ -70,9 +70,13 @@ class ReleasedDataTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        data = new DataDirectory(dir);
+        data = unpack(release, dir);
+    }
+
+    static DataDirectory unpack(String release, Path dir) throws IOException {
         String name = "/released/data-" + release + ".zip";
-        try (ZipInputStream files = new ZipInputStream(getClass().getResourceAsStream(name))) {
+        try (ZipInputStream files =
+                new ZipInputStream(ReleasedDataTest.class.getResourceAsStream(name))) {
             for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
                 if (file.isDirectory()) {
                     Files.createDirectories(dir.resolve(file.getName()));
@@ -81,6 +85,7 @@ class ReleasedDataTest {
                 }
             }
         }
+        return new DataDirectory(dir);
     }
 
     @Test

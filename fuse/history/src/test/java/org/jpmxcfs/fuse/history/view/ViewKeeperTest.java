@@ -281,7 +281,7 @@ class ViewKeeperTest {
         StepReader.RawFile poison = new StepReader.RawFile(PathState.FILE, 1, null);
         try (DerivedDatabase view = DerivedDatabase.toWrite(dir.resolve("other.db"))) {
             ViewSchema.create(view);
-            ChangeRecorder recorder = new ChangeRecorder(view);
+            ChangeRecorder recorder = new ChangeRecorder(view, 1);
 
             recorder.recordBase(
                     List.of(

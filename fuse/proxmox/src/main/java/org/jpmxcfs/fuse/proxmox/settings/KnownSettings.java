@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringTokenizer;
@@ -47,6 +48,11 @@ public final class KnownSettings {
     }
 
     private KnownSettings() {}
+
+    /** Identifies the table, so that what was derived with another one can be made again. */
+    public static String digest() {
+        return Integer.toHexString(Objects.hash(SettingTable.ROWS, SettingTable.BOOLEAN_OPTIONS));
+    }
 
     /** All rows, in the order of the table. */
     public static List<SettingRow> rows() {
