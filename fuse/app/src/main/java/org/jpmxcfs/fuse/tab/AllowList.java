@@ -113,14 +113,10 @@ final class AllowList {
             secretsIn(file).ifPresent(files::add);
             file.withOnly(objectsOf(file)).ifPresent(files::add);
         }
-        return new Change(change.head(), files, change.reassignment())
-                .objects().stream()
-                        .flatMap(
-                                object ->
-                                        Stream.concat(
-                                                Stream.of(object), object.dependents().stream()))
-                        .map(this::withMaskedEvents)
-                        .toList();
+        return change.withFiles(files).objects().stream()
+                .flatMap(object -> Stream.concat(Stream.of(object), object.dependents().stream()))
+                .map(this::withMaskedEvents)
+                .toList();
     }
 
     /** Whether a change is only of settings that the user sees, with their whole values. */

@@ -81,7 +81,7 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
      * A guest that has come back since, as by an undo or with a lost database, is not destroyed.
      */
     private boolean isLastOfGuest(ChangeHead head, ChangedObject object) throws IOException {
-        if (!object.has(Event.Destroyed.class)) {
+        if (!object.mayHave(Event.Destroyed.class)) {
             return false;
         }
         // In a gap, the owner of the file may be the next guest with that id.
@@ -106,7 +106,7 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
                         .filter(action -> object.has(action.getKey()))
                         .map(Map.Entry::getValue)
                         .findFirst()
-                        .orElse(CHANGED);
+                        .orElseGet(() -> plainAction(object));
         if (object.key().kind().isGuest() && !word.equals(CHANGED)) {
             settings.removeIf(setting -> KnownSettings.ofGuest(setting.name()).is(Trait.GENERATED));
         }
@@ -149,6 +149,16 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
                 choices,
                 allowed.client(head),
                 Coverage.isUnexplained(head));
+    }
+
+    private static String plainAction(ChangedObject object) {
+        Effect effect =
+                object.has(Event.FileChanged.class) ? object.file().effect() : object.effect();
+        return switch (effect) {
+            case ADDED -> CREATED;
+            case REMOVED -> "removed";
+            case CHANGED -> CHANGED;
+        };
     }
 
     static long seconds(ChangeHead head) {

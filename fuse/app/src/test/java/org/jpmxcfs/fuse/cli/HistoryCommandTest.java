@@ -594,7 +594,7 @@ class HistoryCommandTest {
         assertTrue(
                 seen.toString().matches("(?s)CHANGE +NAME +TIME +BY +OBJECT +WHAT\n.*"),
                 seen::toString);
-        assertTrue(seen.toString().matches("(?s).* vm 100 +migrated a -> b\n.*"), seen::toString);
+        assertTrue(seen.toString().matches("(?s).* vm 100 +file moved a -> b\n.*"), seen::toString);
     }
 
     @Test

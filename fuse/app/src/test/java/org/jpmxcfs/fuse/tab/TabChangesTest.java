@@ -178,7 +178,7 @@ class TabChangesTest {
         history.save("a@pve", WEB, "cores: 1\n");
         history.save("a@pve", WEB, "cores: 2\n");
         history.save("a@pve", WEB, "cores: 2\nparent: s1\n\n[s1]\ncores: 2\n");
-        history.story().later(ClusterStory.VIM).move(WEB, moved);
+        history.story().later(ClusterStory.worker("a@pve", "")).move(WEB, moved);
 
         List<Row> rows = rows(OWNER, ofGuest(100));
 
@@ -276,18 +276,20 @@ class TabChangesTest {
     }
 
     @Test
-    void shouldCallAReversingEditAnUndoAlsoAtTheEndOfAPage() throws IOException {
-        for (int cores : List.of(1, 2, 3, 2)) {
-            history.save("a@pve", WEB, "cores: " + cores + "\n");
-        }
-
-        List<Row> rows = rows(OWNER, ofGuest(100));
+    void shouldNotCallEditsByOtherProgramsOperations() throws IOException {
+        String moved = ClusterStory.vm("node2", 100);
+        history.save("a@pve", WEB, "cores: 1\n");
+        history.story().later(ClusterStory.VIM).move(WEB, moved);
+        history.story().later(ClusterStory.VIM).delete(moved);
+        history.save("a@pve", "ceph.conf", "[global]\n");
 
         assertEquals(
-                "undo of " + rows.get(1).changeName() + ": cores 3 -> 2", rows.get(0).summary());
-        assertEquals("cores 2 -> 3", rows.get(1).summary());
-        assertEquals(
-                rows.subList(0, 1), rows(OWNER, new TabQuery(100, "", "", "", 0, 0, 0, false, 1)));
+                List.of(
+                        "created: created",
+                        "removed: file deleted",
+                        "changed: file moved node1 -> node2",
+                        "created: created on node1"),
+                rows(ADMIN, ALL).stream().map(row -> row.action() + ": " + row.summary()).toList());
     }
 
     @Test
@@ -435,7 +437,7 @@ class TabChangesTest {
         String guest = "cores: 1\nmeta: ctime=1\nvmgenid: ";
         history.save("a@pve", WEB, guest + "1-1\n");
         history.save("a@pve", WEB, guest + "2-2\n");
-        history.story().later(ClusterStory.VIM).delete(WEB);
+        history.story().later(ClusterStory.worker("a@pve", "")).delete(WEB);
 
         assertEquals(
                 List.of("destroyed [cores, node]", "changed [vmgenid]", "created [cores, node]"),

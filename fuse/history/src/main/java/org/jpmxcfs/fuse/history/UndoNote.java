@@ -6,15 +6,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
@@ -39,10 +44,15 @@ import org.jpmxcfs.materializer.tree.Tree;
  * <p>A killed undo leaves it behind. So it claims only the steps of its own process, and those that
  * do what it expects.
  *
+ * <p>The History tab undoes by ordinary requests of its user, and anybody who sees a change can
+ * announce its undo. So a note of the tab names no author. It claims only steps that its user is
+ * known to have made, and that touch nothing but the planned objects.
+ *
  * @param task the request of the undo, with the changes that it takes back
  * @param paths in the form of {@link Names}
  * @param contents for each path, the checksum of the wanted content; null from an earlier release
  * @param edits checksums of the values that {@code pvesh} is about to set; empty if it does not run
+ * @param undone null from an earlier release
  */
 public record UndoNote(
         int uid,
@@ -53,9 +63,15 @@ public record UndoNote(
         String task,
         List<String> paths,
         List<Integer> contents,
-        List<Integer> edits) {
+        List<Integer> edits,
+        UndoneChanges undone) {
 
     private static final String DIRECTORY = TreePaths.OWN + "/undo";
+
+    /** Earlier releases would take the user of such a note for an author. */
+    private static final String TAB_DIRECTORY = DIRECTORY + "/tab";
+
+    private static final String TAB = "jpmxcfs-tab";
     private static final String API_TOOL = "pvesh";
 
     private static final Duration VALID = Duration.ofMinutes(10);
@@ -64,12 +80,54 @@ public record UndoNote(
     public record Intent(String path, Optional<byte[]> present, Optional<byte[]> wanted) {}
 
     /**
+     * The checksums of a step: of its result, and if the file has settings, of its edits and their
+     * objects.
+     */
+    private record Save(
+            String path,
+            int content,
+            Optional<Set<Integer>> edits,
+            Optional<Set<Integer>> objects) {}
+
+    /**
+     * A step as a part of an undo.
+     *
+     * @param entry with the undo as its author
+     * @param tabNote the inode of the note, if the tab has announced the undo
+     */
+    public record Claim(Entry entry, Optional<UndoneChanges> undone, OptionalLong tabNote) {}
+
+    /**
      * The note of an undo.
      *
      * @param by its process, with its user and task
      * @param requested the file for which it is about to run {@code pvesh}, if any
      */
-    public static UndoNote of(Author by, List<Intent> files, Optional<Intent> requested) {
+    public static UndoNote of(
+            Author by, UndoneChanges undone, List<Intent> files, Optional<Intent> requested) {
+        return withEdits(
+                by, undone, files, requested.map(UndoNote::expectedEdits).orElse(List.of()));
+    }
+
+    /** The note of an undo that a user of the tab is about to send. */
+    public static UndoNote ofTab(
+            String user, UndoRange range, UndoneChanges undone, List<Intent> files) {
+        Set<Integer> edits = new TreeSet<>();
+        for (Intent file : files) {
+            edits.addAll(expectedEdits(file));
+            changes(file.path, file.present, file.wanted)
+                    .map(UndoNote::objects)
+                    .ifPresent(edits::addAll);
+        }
+        return withEdits(
+                new Author(0, Author.NO_LOGIN, 0, TAB).workingFor(user, range.request()),
+                undone,
+                files,
+                List.copyOf(edits));
+    }
+
+    private static UndoNote withEdits(
+            Author by, UndoneChanges undone, List<Intent> files, List<Integer> edits) {
         return new UndoNote(
                 by.uid(),
                 by.loginUid(),
@@ -79,7 +137,8 @@ public record UndoNote(
                 by.apiRequest(),
                 files.stream().map(Intent::path).toList(),
                 files.stream().map(file -> checksum(file.wanted)).toList(),
-                requested.map(UndoNote::expectedEdits).orElse(List.of()));
+                edits,
+                undone);
     }
 
     /** Writes it, and returns its path. The caller deletes that when the undo has ended. */
@@ -91,10 +150,18 @@ public record UndoNote(
                 files.delete(DIRECTORY + "/" + name);
             }
         }
-        String path = DIRECTORY + "/" + nowMillis + "-" + UUID.randomUUID();
+        String path =
+                program.equals(TAB)
+                        ? pathForTab(user)
+                        : DIRECTORY + "/" + nowMillis + "-" + UUID.randomUUID();
         files.makeDirectoriesAbove(path);
         files.replace(path, StatusJson.bytes(this));
         return path;
+    }
+
+    /** Where the note of a user of the tab is. Each has one, so nobody can fill the tree. */
+    public static String pathForTab(String user) {
+        return TAB_DIRECTORY + "/" + UUID.nameUUIDFromBytes(Names.toBytes(user));
     }
 
     /**
@@ -105,66 +172,85 @@ public record UndoNote(
      * @param changed a path that the entry changes
      * @param before its content before that, if it has settings
      */
-    public static UnaryOperator<Entry> attribution(
+    public static Function<Entry, Optional<Claim>> attribution(
             long timeMillis, String changed, Optional<Content> before, Tree tree) {
-        Attributes directory = tree.find(DIRECTORY);
-        if (directory == null || !directory.isDirectory()) {
-            return UnaryOperator.identity();
-        }
-        Map<UndoNote, Integer> writers = new LinkedHashMap<>();
-        for (Attributes file : tree.list(directory.inode())) {
-            boolean isValid = Math.abs(timeMillis / 1_000 - file.mtime()) < VALID.toSeconds();
-            if (isValid && !AtomicWrites.isTemporary(file.name())) {
-                PastState.content(tree, DIRECTORY + "/" + file.name())
+        Map<UndoNote, Attributes> notes = new LinkedHashMap<>();
+        for (String directory : List.of(DIRECTORY, TAB_DIRECTORY)) {
+            for (Attributes file : validNotes(tree, directory, timeMillis)) {
+                PastState.content(tree, directory + "/" + file.name())
                         .flatMap(json -> StatusJson.find(json, UndoNote.class))
                         .filter(note -> note.author().isPresent())
                         .filter(note -> note.paths != null && note.paths.contains(changed))
-                        .ifPresent(note -> writers.put(note, file.writer()));
+                        .ifPresent(note -> notes.put(note, file));
             }
         }
-        if (writers.isEmpty()) {
-            return UnaryOperator.identity();
+        if (notes.isEmpty()) {
+            return entry -> Optional.empty();
         }
         Optional<byte[]> after = PastState.content(tree, changed);
-        int content = checksum(after);
-        Optional<Set<Integer>> edits =
-                changes(changed, before.map(Content::toBytes), after).map(UndoNote::checksums);
+        Optional<List<ObjectChange>> changes =
+                changes(changed, before.map(Content::toBytes), after);
+        Save save =
+                new Save(
+                        changed,
+                        checksum(after),
+                        changes.map(UndoNote::checksums),
+                        changes.map(UndoNote::objects));
         return entry ->
-                writers.keySet().stream()
-                        .filter(
-                                note ->
-                                        note.covers(
-                                                entry, writers.get(note), changed, content, edits))
+                notes.keySet().stream()
+                        .filter(note -> note.covers(entry, notes.get(note).writer(), save))
                         .findFirst()
-                        .map(
-                                note ->
-                                        new Entry(
-                                                entry.index(),
-                                                entry.term(),
-                                                writers.get(note),
-                                                entry.requestId(),
-                                                entry.timeMillis(),
-                                                note.author().orElseThrow(),
-                                                entry.mutation()))
-                        .orElse(entry);
+                        .map(note -> note.claim(entry, notes.get(note)));
     }
 
-    private boolean covers(
-            Entry step, int node, String path, int content, Optional<Set<Integer>> made) {
+    private static List<Attributes> validNotes(Tree tree, String path, long timeMillis) {
+        Attributes directory = tree.find(path);
+        if (directory == null || !directory.isDirectory()) {
+            return List.of();
+        }
+        return tree.list(directory.inode()).stream()
+                .filter(file -> !file.isDirectory() && !AtomicWrites.isTemporary(file.name()))
+                .filter(file -> Math.abs(timeMillis / 1_000 - file.mtime()) < VALID.toSeconds())
+                .toList();
+    }
+
+    private Claim claim(Entry step, Attributes file) {
+        boolean isOfTab = program.equals(TAB);
+        return new Claim(
+                new Entry(
+                        step.index(),
+                        step.term(),
+                        isOfTab ? step.origin() : file.writer(),
+                        step.requestId(),
+                        step.timeMillis(),
+                        isOfTab ? step.by().workingFor(user, task) : author().orElseThrow(),
+                        step.mutation()),
+                Optional.ofNullable(undone),
+                isOfTab ? OptionalLong.of(file.inode()) : OptionalLong.empty());
+    }
+
+    private boolean covers(Entry step, int node, Save save) {
         Author by = step.by();
         boolean isUnknown = by.program().isEmpty(); // nodes of pmxcfs name no program
         boolean mayBeRequest = isUnknown || by.program().equals(API_TOOL);
         if (contents == null || edits == null || contents.size() != paths.size()) {
             return by.pid() == pid || mayBeRequest;
         }
-        boolean isWanted = contents.get(paths.indexOf(path)) == content;
+        boolean isWanted = contents.get(paths.indexOf(save.path)) == save.content;
+        // Proxmox saves a guest several times for one request, and adds edits of its own.
+        boolean isExpected =
+                save.edits
+                        .filter(all -> all.isEmpty() || edits.stream().anyMatch(all::contains))
+                        .isPresent();
+        if (program.equals(TAB)) {
+            return Programs.isOfProxmox(by)
+                    && by.apiUser().equals(user)
+                    && isExpected
+                    && save.objects.filter(edits::containsAll).isPresent();
+        }
         if (step.origin() == node && (by.pid() == pid || (isUnknown && isWanted))) {
             return true;
         }
-        // Proxmox saves a guest several times for one request, and adds edits of its own.
-        boolean isExpected =
-                made.filter(all -> all.isEmpty() || edits.stream().anyMatch(all::contains))
-                        .isPresent();
         return mayBeRequest && !edits.isEmpty() && (isWanted || isExpected);
     }
 
@@ -182,6 +268,9 @@ public record UndoNote(
         Set<Integer> expected = checksums(changes);
         Optional<ObjectFile> wanted = ObjectFile.read(file.path, file.wanted);
         for (ObjectChange change : changes) {
+            if (change.key().kind().isFirewall()) {
+                expected.add(reordering(change.key()));
+            }
             if (change.key().section().equals(ObjectKey.PENDING)) {
                 ObjectKey guest = change.key().withSection("");
                 for (String name :
@@ -214,6 +303,12 @@ public record UndoNote(
             String path, Optional<byte[]> before, Optional<byte[]> after) {
         return ObjectFile.read(path, before)
                 .flatMap(from -> ObjectFile.read(path, after).map(from::changesTo));
+    }
+
+    private static Set<Integer> objects(List<ObjectChange> changes) {
+        return changes.stream()
+                .map(change -> change.key().withSection("").toString().hashCode())
+                .collect(Collectors.toSet());
     }
 
     /** One for each new value, each item that comes or goes, and each object that does. */
@@ -253,9 +348,21 @@ public record UndoNote(
         String place = key + " " + setting.name();
         all.add((place + setting.after().map("="::concat).orElse("")).hashCode());
         if (setting.form().hasItems() && !key.kind().isGuest()) { // it may take several requests
-            setting.added().forEach(item -> all.add((place + '+' + item).hashCode()));
-            setting.removed().forEach(item -> all.add((place + '-' + item).hashCode()));
+            setting.added().forEach(item -> all.add((place + '+' + enabled(item)).hashCode()));
+            setting.removed().forEach(item -> all.add((place + '-' + enabled(item)).hashCode()));
+            if (setting.added().isEmpty() && setting.removed().isEmpty()) {
+                all.add(reordering(key));
+            }
         }
+    }
+
+    /** A rule of a firewall is created disabled, then moved to its place, and then enabled. */
+    private static String enabled(String item) {
+        return item.startsWith("|") ? item.substring(1) : item;
+    }
+
+    private static int reordering(ObjectKey key) {
+        return (key + " reordered").hashCode();
     }
 
     private Optional<Author> author() {

@@ -20,6 +20,8 @@ import org.jpmxcfs.log.model.Names;
 public final class UserFile {
     public static final String PATH = "user.cfg";
 
+    private static final Pattern BUILT_IN_ROLE = Pattern.compile("Administrator|NoAccess|PVE\\w+");
+
     /** The user who exists without a line. */
     public static final String ROOT = "root@pam";
 
@@ -208,5 +210,10 @@ public final class UserFile {
                 ? Optional.of(
                         Diagnostic.ignored(number, "no line above it defines the user " + owner))
                 : Optional.empty();
+    }
+
+    /** Whether a role exists without a line in the file. */
+    public static boolean isBuiltInRole(String name) {
+        return BUILT_IN_ROLE.matcher(name).matches();
     }
 }

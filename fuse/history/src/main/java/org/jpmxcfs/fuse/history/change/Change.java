@@ -9,30 +9,41 @@ import java.util.function.Function;
  * text.
  *
  * @param reassignment the one event that spans two files; a part of the change keeps it
+ * @param cleanups what Proxmox dropped by itself; a part keeps them, too
  */
 public record Change(
-        ChangeHead head, List<ChangedFile> files, Optional<Event.DiskReassigned> reassignment) {
+        ChangeHead head,
+        List<ChangedFile> files,
+        Optional<Event.DiskReassigned> reassignment,
+        List<Event.CleanedUp> cleanups) {
     public Change {
         files = List.copyOf(files);
+        cleanups = List.copyOf(cleanups);
     }
 
     /** A whole change. */
+    public Change(ChangeHead head, List<ChangedFile> files, List<Event.CleanedUp> cleanups) {
+        this(head, files, DiskEvents.reassignment(head, files), cleanups);
+    }
+
+    /** The same without cleanups. */
     public Change(ChangeHead head, List<ChangedFile> files) {
-        this(head, files, DiskEvents.reassignment(head, files));
+        this(head, files, List.of());
+    }
+
+    /** This change with parts of its files in their place. */
+    public Change withFiles(List<ChangedFile> parts) {
+        return new Change(head, parts, reassignment, cleanups);
     }
 
     /** This change for what leaves the node and cannot be redacted, such as a mail. */
     public Change withHarmlessValues() {
-        return new Change(
-                head, files.stream().map(ChangedFile::withHarmlessValues).toList(), reassignment);
+        return withFiles(files.stream().map(ChangedFile::withHarmlessValues).toList());
     }
 
     /** A part of this change: each file is replaced by a part of it, or left out. */
     public Change narrowed(Function<ChangedFile, Optional<ChangedFile>> part) {
-        return new Change(
-                head,
-                files.stream().flatMap(file -> part.apply(file).stream()).toList(),
-                reassignment);
+        return withFiles(files.stream().flatMap(file -> part.apply(file).stream()).toList());
     }
 
     /** The objects with their events, in the order of the files. Each call computes them. */

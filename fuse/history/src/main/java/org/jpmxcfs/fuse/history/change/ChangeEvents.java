@@ -81,6 +81,10 @@ final class ChangeEvents {
         if (key.kind().isFirewall()) {
             return FirewallEvents.of(change.head(), sections);
         }
+        List<Event.CleanedUp> cleanups = cleanupsIn(sections.get(0));
+        if (!cleanups.isEmpty()) {
+            return withCleanups(sections.get(0), cleanups);
+        }
         if (key.isImplicit()) {
             return sections.stream().map(ChangeEvents::ofSection).toList();
         }
@@ -93,6 +97,33 @@ final class ChangeEvents {
                     case REMOVED -> new Event.Removed();
                     case CHANGED -> new Event.Edited(own);
                 });
+    }
+
+    /** A narrowed change may lack some of the settings. */
+    private List<Event.CleanedUp> cleanupsIn(ObjectChange edit) {
+        return change.cleanups().stream()
+                .filter(cleanup -> cleanup.dropped().key().equals(edit.key()))
+                .filter(
+                        cleanup ->
+                                edit.effect() == Effect.REMOVED
+                                        || edit.settings().stream().anyMatch(cleanup::includes))
+                .toList();
+    }
+
+    private static List<Event> withCleanups(ObjectChange edit, List<Event.CleanedUp> cleanups) {
+        List<SettingChange> requested =
+                edit.settings().stream()
+                        .filter(
+                                setting ->
+                                        cleanups.stream()
+                                                .noneMatch(cleanup -> cleanup.includes(setting)))
+                        .toList();
+        List<Event> events = new ArrayList<>(cleanups);
+        if (!requested.isEmpty()) {
+            events.add(
+                    0, new Event.Edited(new ObjectChange(edit.key(), Effect.CHANGED, requested)));
+        }
+        return events;
     }
 
     static Event ofSection(ObjectChange section) {
@@ -146,6 +177,7 @@ final class ChangeEvents {
         List<ChangedObject> whole =
                 all.stream()
                         .filter(object -> !object.isRoutine() && object.effect() != Effect.CHANGED)
+                        .filter(object -> !object.has(Event.CleanedUp.class))
                         .toList();
         if (whole.size() > DEPENDENTS_MAX) {
             return Optional.empty();
@@ -161,6 +193,7 @@ final class ChangeEvents {
 
     private static boolean isOwnedBy(ChangedObject object, ChangedObject owner) {
         return !object.isRoutine()
+                && (owner.effect() == Effect.REMOVED || !object.has(Event.CleanedUp.class))
                 && !object.sections().isEmpty()
                 && object.sections().stream()
                         .allMatch(section -> DependentObjects.belongsTo(owner.key(), section));

@@ -16,9 +16,7 @@ import org.jpmxcfs.log.model.Author;
  * @param node the name of the node that it came from, otherwise its id
  * @param by has a request only if that is a task, such as {@code qmdestroy 117}
  * @param takeover if it replaced the whole tree by that of another node or database: why
- * @param undone the one change whose edits it reverses, if the history identifies that. It is
- *     looked for if its {@link UndoRange} has the number of a particular node, and for ordinary
- *     edits.
+ * @param undone if it is an undo, and the names of its changes are known
  * @param client the address in pveproxy's log, only for those who may read that; empty if unknown
  */
 public record ChangeHead(
@@ -29,12 +27,10 @@ public record ChangeHead(
         int origin,
         String node,
         Author by,
+        ChangeOrigin madeBy,
         Optional<String> takeover,
-        Optional<Undone> undone,
+        Optional<UndoneChanges> undone,
         String client) {
-
-    /** A change that was taken back, as a whole or in part. */
-    public record Undone(ChangeName name, boolean isPartial) {}
 
     private static final AuthorText AUTHORS = new AuthorText();
 
@@ -66,35 +62,27 @@ public record ChangeHead(
         return UndoRange.of(by);
     }
 
-    /** The same for people: a name if it is known, otherwise numbers. */
+    /** The same for people: names if they are known, otherwise numbers. */
     Optional<String> undoLabel() {
         return undo().map(range -> (range.isPartial() ? "part of " : "") + labelOf(range));
     }
 
     private String labelOf(UndoRange range) {
-        return undone.filter(name -> !range.isOfSeveral() && range.numberedBy().isPresent())
-                .map(change -> change.name().toString())
-                .orElseGet(range::toString);
+        return undone.map(UndoneChanges::toString).orElseGet(range::toString);
     }
 
-    /**
-     * As {@link #undoLabel}, for an edit that reverses a change. The History tab undoes by ordinary
-     * requests, so nothing else shows that they are undos.
-     */
-    Optional<String> reversalLabel() {
-        return undone.filter(change -> undo().isEmpty() && !isByHand())
-                .map(change -> (change.isPartial() ? "part of " : "") + change.name());
+    /** An operation if Proxmox made this change, otherwise the edit that looks like it. */
+    Event eventOf(Event operation) {
+        return madeBy == ChangeOrigin.PROXMOX ? operation : new Event.Lookalike(operation);
     }
 
-    /**
-     * Whether an editor or a script made it. An unknown author is mostly Proxmox on another node.
-     */
+    /** Whether an editor or a script is known to have made it. */
     boolean isByHand() {
         return by.isKnown() && Programs.isByHand(by);
     }
 
-    /** Whether Proxmox's API or one of its commands made it, with all effects outside the tree. */
+    /** Whether a known program of Proxmox made it, so that its task, if any, is known too. */
     boolean isByProxmox() {
-        return Programs.isOfProxmox(by) && undo().isEmpty();
+        return madeBy == ChangeOrigin.PROXMOX && by.isKnown() && undo().isEmpty();
     }
 }

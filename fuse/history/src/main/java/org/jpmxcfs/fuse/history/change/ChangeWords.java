@@ -2,11 +2,7 @@ package org.jpmxcfs.fuse.history.change;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
-import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
-import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * Says what a change did, with a line for each object. All faces of the history use these words.
@@ -63,7 +59,8 @@ public final class ChangeWords {
             String event =
                     switch (object.effect()) {
                         case ADDED -> "created: ";
-                        case REMOVED -> object.key().kind().isGuest() ? "destroyed: " : "removed: ";
+                        case REMOVED ->
+                                object.has(Event.Destroyed.class) ? "destroyed: " : "removed: ";
                         case CHANGED -> "";
                     };
             String what =
@@ -71,7 +68,7 @@ public final class ChangeWords {
                             ? EventWords.of(object)
                             : (event + EventWords.ofSettings(object))
                                     .replaceFirst("^(\\w+): $", "$1");
-            lines.add(new Line(object.label(), undoPrefix(change.head(), object) + what));
+            lines.add(new Line(object.label(), undoPrefix(change.head()) + what));
         }
         return lines;
     }
@@ -82,40 +79,11 @@ public final class ChangeWords {
         List<String> dependents =
                 object.dependents().stream().map(DependentObjects::noun).distinct().toList();
         String with = dependents.isEmpty() ? "" : ", with " + String.join(", ", dependents);
-        return new Line(object.label(), undoPrefix(head, object) + EventWords.of(object) + with);
+        return new Line(object.label(), undoPrefix(head) + EventWords.of(object) + with);
     }
 
-    private static String undoPrefix(ChangeHead head, ChangedObject object) {
-        return head.undoLabel()
-                .or(() -> head.reversalLabel().filter(label -> isEdit(object)))
-                .map(label -> "undo of " + label + ": ")
-                .orElse("");
-    }
-
-    /**
-     * No request undoes a guest's creation, migration, snapshot or volume, or what had a secret.
-     */
-    private static boolean isEdit(ChangedObject object) {
-        ObjectKind kind = object.key().kind();
-        if (object.isRoutine() || object.sections().isEmpty()) {
-            return false;
-        }
-        if (kind.isGuest()) {
-            return Stream.of(
-                                    Event.DiskAdded.class,
-                                    Event.DiskRemoved.class,
-                                    Event.DiskDestroyed.class)
-                            .noneMatch(object::has)
-                    && object.sections().stream()
-                            .allMatch(
-                                    it ->
-                                            it.effect() == Effect.CHANGED
-                                                    && !it.key()
-                                                            .section()
-                                                            .equals(GuestLife.LOCATION));
-        }
-        return object.effect() == Effect.CHANGED
-                || (kind != ObjectKind.TOKEN && SecretOwners.pathsOf(object.key()).isEmpty());
+    private static String undoPrefix(ChangeHead head) {
+        return head.undoLabel().map(label -> "undo of " + label + ": ").orElse("");
     }
 
     private static List<Line> lines(Change change, boolean withQuiet) {

@@ -48,11 +48,16 @@ public record ChangedFile(
      * @param parent its newest snapshot afterwards; read only for a rollback, which may leave that
      *     setting as it is
      * @param inEffect the values that its new pending settings are to replace, with secrets masked
+     * @param uid what the change did to its uid, which is no setting
      */
     public record Owner(
-            long life, String name, Optional<String> parent, Map<String, String> inEffect) {
+            long life,
+            String name,
+            Optional<String> parent,
+            Map<String, String> inEffect,
+            Optional<Event.UidChanged> uid) {
         public Owner(long life, String name, Optional<String> parent) {
-            this(life, name, parent, Map.of());
+            this(life, name, parent, Map.of(), Optional.empty());
         }
     }
 
@@ -110,8 +115,11 @@ public record ChangedFile(
 
     /** Whether it is a file that Proxmox creates, without anything in it, when it looks into it. */
     public boolean isBlank() {
-        boolean isEmpty = ObjectFile.hasObjects(path()) && !hasOtherLines;
+        boolean isEmpty =
+                (ObjectFile.hasObjects(path()) || EntryFile.at(path()).isPresent())
+                        && !hasOtherLines;
         return objects.isEmpty()
+                && entries.isEmpty()
                 && pathBefore.isEmpty()
                 && (isEmpty || path().equals("vzdump.cron"));
     }

@@ -43,6 +43,11 @@ public record ChangedObject(
         return events.stream().anyMatch(kind::isInstance);
     }
 
+    /** Whether it has such an event, or an edit that looks like one. */
+    public boolean mayHave(Class<? extends Event> kind) {
+        return events.stream().map(Event::operation).anyMatch(kind::isInstance);
+    }
+
     /** Such as {@code vm 103 db} or {@code file ceph.conf}. */
     public String label() {
         if (has(Event.SdnApplied.class)) {

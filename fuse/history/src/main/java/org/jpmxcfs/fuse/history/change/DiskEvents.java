@@ -48,7 +48,10 @@ final class DiskEvents {
         this.guest = guest;
         this.unexplained = unexplained;
         this.isByProxmox = change.head().isByProxmox() && !hasOtherData;
-        this.mayBeByProxmox = isByProxmox || (!change.head().by().isKnown() && !hasOtherData);
+        this.mayBeByProxmox =
+                change.head().madeBy() != ChangeOrigin.OTHER
+                        && change.head().undo().isEmpty()
+                        && !hasOtherData;
         this.before = disks(unexplained.values(), SettingChange::before);
         this.after = disks(unexplained.values(), SettingChange::after);
         // Proxmox drops the setting of an unused volume as soon as its attachment is pending.
@@ -173,7 +176,7 @@ final class DiskEvents {
                 && from.containsKey(SIZE)
                 && to.containsKey(SIZE)
                 && !from.remove(SIZE).equals(to.remove(SIZE))) {
-            events.add(new Event.DiskResized(old, next));
+            events.add(change.head().eventOf(new Event.DiskResized(old, next)));
             if (from.equals(to)) {
                 explain(old);
             }

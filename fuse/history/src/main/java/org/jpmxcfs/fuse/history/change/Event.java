@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.change;
 
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -12,12 +13,20 @@ import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
  * What happened to a {@link ChangedObject}. One change may have several events for an object, such
  * as a detached disk and a new boot order. Values have their secrets masked.
  *
- * <p>An event claims only what the history shows: {@link DiskDestroyed} and {@link DiskMoved} need
- * a known author, and otherwise are {@link DiskRemoved} and {@link DiskReplaced}. An undo has the
- * events of what it wrote; {@link ChangeHead#undo} marks it.
+ * <p>An event claims only what the history shows. An operation on a guest needs the {@linkplain
+ * ChangeOrigin origin} Proxmox, and otherwise is a {@link Lookalike}. {@link DiskDestroyed} and
+ * {@link DiskMoved} also need a known author, and otherwise are {@link DiskRemoved} and {@link
+ * DiskReplaced}. An undo has the events of what it wrote; {@link ChangeHead#undo} marks it.
  */
 public sealed interface Event {
     <R> R accept(Visitor<R> visitor);
+
+    /**
+     * What has happened if Proxmox made the change: this event, unless it is a {@link Lookalike}.
+     */
+    default Event operation() {
+        return this;
+    }
 
     /** A table with an entry for each kind. A new kind does not compile without its entries. */
     interface Visitor<R> {
@@ -32,6 +41,12 @@ public sealed interface Event {
         R sectionRemoved(SectionRemoved event);
 
         R renamed(Renamed event);
+
+        R cleanedUp(CleanedUp event);
+
+        R lookalike(Lookalike event);
+
+        R uidChanged(UidChanged event);
 
         R guestCreated(GuestCreated event);
 
@@ -150,7 +165,41 @@ public sealed interface Event {
         }
     }
 
+    /**
+     * Proxmox dropped something invalid when it saved the file for another reason.
+     *
+     * @param missing the object that it needed; empty for privileges that Proxmox does not know
+     * @param cause the change that removed that object, if the history has one
+     */
+    record CleanedUp(ObjectChange dropped, Optional<ObjectKey> missing, Optional<ChangeName> cause)
+            implements Event {
+        boolean includes(SettingChange setting) {
+            return dropped.setting(setting.name()).isPresent();
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.cleanedUp(this);
+        }
+    }
+
+    /** A file was edited as an operation would have, by another program or an unknown one. */
+    record Lookalike(Event operation) implements Event {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.lookalike(this);
+        }
+    }
+
     // --- guests ----------------------------------------------------------------------------------
+
+    /** A guest lost its uid, or got another one. A guest's first uid is no event. */
+    record UidChanged(Optional<String> before, Optional<String> after) implements Event {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.uidChanged(this);
+        }
+    }
 
     /** A guest was created, or was first seen. The node is empty in a narrowed change. */
     record GuestCreated(Optional<String> node) implements Event {

@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
 /** Formats the events of one object, in the terms of Proxmox's interface. */
@@ -139,6 +140,61 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
     @Override
     public Phrase renamed(Event.Renamed event) {
         return Phrase.of("%s %s renamed to %s".formatted(event.type(), event.from(), event.to()));
+    }
+
+    @Override
+    public Phrase cleanedUp(Event.CleanedUp event) {
+        ObjectChange dropped = event.dropped();
+        if (event.missing().isEmpty()) {
+            return Phrase.of(
+                    SettingWords.some(dropped.settings().get(0).removed(), " ")
+                            + " dropped by Proxmox (unknown privilege)");
+        }
+        String grant =
+                dropped.effect() == Effect.REMOVED ? "" : dropped.settings().get(0).name() + " ";
+        return Phrase.of(
+                "%sdropped by Proxmox (%s %s)"
+                        .formatted(
+                                grant,
+                                event.missing().get(),
+                                event.cause()
+                                        .map(name -> "was removed in change " + name)
+                                        .orElse("did not exist")));
+    }
+
+    /** Says only what happened to the file. */
+    @Override
+    public Phrase lookalike(Event.Lookalike event) {
+        Event operation = event.operation();
+        if (operation instanceof Event.Migrated move) {
+            return Phrase.of("file moved " + move.from() + " -> " + move.to());
+        } else if (operation instanceof Event.Destroyed) {
+            return Phrase.of("file deleted");
+        } else if (operation instanceof Event.SnapshotTaken snapshot) {
+            return Phrase.of("section [" + snapshot.name() + "] added");
+        } else if (operation instanceof Event.SnapshotDeleted snapshot) {
+            return Phrase.of("section [" + snapshot.name() + "] removed");
+        } else if (operation instanceof Event.RolledBack rollback) {
+            return Phrase.of("parent set to " + rollback.snapshot().orElseThrow());
+        } else if (operation instanceof Event.MadeTemplate) {
+            return Phrase.of("template set to 1");
+        } else if (operation instanceof Event.DiskResized disk) {
+            return Phrase.of(
+                    "%s size %s -> %s"
+                            .formatted(
+                                    disk.after().setting(),
+                                    size(disk.before()),
+                                    size(disk.after())));
+        }
+        return object.sections().isEmpty()
+                ? FileEvents.eventOf(object.file()).accept(this)
+                : Phrase.of(ofSettings(object));
+    }
+
+    @Override
+    public Phrase uidChanged(Event.UidChanged event) {
+        return Phrase.of(
+                setting(new SettingChange("uid", ValueForm.TEXT, event.before(), event.after())));
     }
 
     @Override

@@ -69,7 +69,7 @@ final class FileEvents {
                 && file.effect() != Effect.REMOVED
                 && !change.head().isByHand()
                 && change.head().undo().isEmpty()) {
-            objects.add(object(keyOf(file), file, new Event.SdnApplied()));
+            objects.add(object(keyOf(file), file, change.head().eventOf(new Event.SdnApplied())));
         }
         return objects;
     }

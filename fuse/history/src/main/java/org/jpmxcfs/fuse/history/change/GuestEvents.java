@@ -52,20 +52,21 @@ final class GuestEvents {
             return List.of(
                     file.paths().size() > 1
                             ? new Event.MovedAside(file.path())
-                            : new Event.Destroyed());
+                            : head.eventOf(new Event.Destroyed()));
         }
         if (effect == Effect.ADDED) {
             return List.of(creation(node.flatMap(SettingChange::after)));
         }
         if (newValue("lock").equals(Optional.of("destroyed"))) {
-            return List.of(new Event.DestructionBegun());
+            return List.of(head.eventOf(new Event.DestructionBegun()));
         }
         node.filter(move -> move.before().isPresent() && move.after().isPresent())
                 .ifPresent(
                         move ->
                                 events.add(
-                                        new Event.Migrated(
-                                                move.before().get(), move.after().get())));
+                                        head.eventOf(
+                                                new Event.Migrated(
+                                                        move.before().get(), move.after().get()))));
         addSnapshots();
         boolean hasOtherData = addRollbackOrRestore();
         addTemplate();
@@ -81,6 +82,7 @@ final class GuestEvents {
         addSettings(guest, List.copyOf(unexplained.values()));
         events.addAll(pending);
         addSpecialSections();
+        file.guest().flatMap(ChangedFile.Owner::uid).ifPresent(events::add);
         return events.isEmpty() ? List.of(FileEvents.eventOf(file)) : events;
     }
 
@@ -106,9 +108,10 @@ final class GuestEvents {
                 addSettings(snapshot.key(), snapshot.settings());
             } else {
                 events.add(
-                        snapshot.effect() == Effect.ADDED
-                                ? new Event.SnapshotTaken(name)
-                                : new Event.SnapshotDeleted(name));
+                        head.eventOf(
+                                snapshot.effect() == Effect.ADDED
+                                        ? new Event.SnapshotTaken(name)
+                                        : new Event.SnapshotDeleted(name)));
             }
         }
     }
@@ -123,25 +126,36 @@ final class GuestEvents {
         boolean isRollback =
                 head.hasTask(TaskKind.ROLLBACK)
                         ? hasEnded
-                        : parent.isPresent() && snapshots().isEmpty() && head.undo().isEmpty();
+                        : parent.isPresent()
+                                && snapshots().isEmpty()
+                                && head.undo().isEmpty()
+                                && head.madeBy() != ChangeOrigin.OTHER;
         if (isRollback) {
             events.add(
-                    new Event.RolledBack(
-                            parent.or(() -> file.guest().flatMap(ChangedFile.Owner::parent))));
+                    head.eventOf(
+                            new Event.RolledBack(
+                                    parent.or(
+                                            () ->
+                                                    file.guest()
+                                                            .flatMap(ChangedFile.Owner::parent)))));
         } else if (head.hasTask(TaskKind.RESTORE) && hasEnded) {
             events.add(0, new Event.Restored(true, Optional.empty()));
         } else {
             return false;
         }
-        unexplained.remove("vmgenid"); // each of both makes a new one
+        if (head.madeBy() == ChangeOrigin.PROXMOX) {
+            unexplained.remove("vmgenid"); // each of both makes a new one
+        }
         return true;
     }
 
     private void addTemplate() {
         if (newValue("template").equals(Optional.of("1"))) {
-            events.add(new Event.MadeTemplate());
+            events.add(head.eventOf(new Event.MadeTemplate()));
             unexplained.remove("template");
-            unexplained.values().removeIf(GuestEvents::becomesBaseImage);
+            if (head.madeBy() == ChangeOrigin.PROXMOX) {
+                unexplained.values().removeIf(GuestEvents::becomesBaseImage);
+            }
         }
     }
 
@@ -214,7 +228,7 @@ final class GuestEvents {
         sections.forEach(
                 (name, section) -> {
                     if (name.equals("special:cloudinit") && isAlone) {
-                        events.add(new Event.CloudInitRegenerated());
+                        events.add(head.eventOf(new Event.CloudInitRegenerated()));
                     } else if (section.key().isUnknownSection()) {
                         events.add(ChangeEvents.ofSection(section));
                     } else if (name.startsWith("special:")) {

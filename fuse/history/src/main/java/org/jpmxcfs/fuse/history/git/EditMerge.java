@@ -145,11 +145,10 @@ final class EditMerge {
             return merge(path, base, ours, theirs, true);
         }
         Version common = base.withIdentityOf(theirs);
-        boolean isSameByFiles =
+        boolean isFollowed =
                 (base.uid().isPresent() && theirs.uid().isPresent())
                         ? base.uid().equals(theirs.uid())
-                        : theirs.isSame(common);
-        boolean isFollowed = base.content == null || pulledIndex.isPresent() || isSameByFiles;
+                        : base.content == null || pulledIndex.isPresent() || theirs.isSame(common);
         return merge(path, common, ours.withIdentityOf(theirs), theirs, isFollowed);
     }
 

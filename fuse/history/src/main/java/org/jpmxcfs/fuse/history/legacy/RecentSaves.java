@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.TaskKind;
@@ -108,6 +109,7 @@ public final class RecentSaves {
                         save.origin(),
                         nodes.of(save.origin()),
                         save.by(),
+                        ChangeOrigin.of(save.by(), ChangeOrigin.UNKNOWN),
                         Optional.ofNullable(save.takeover()).map(summary -> summary.text(nodes)),
                         Optional.empty(),
                         "");

@@ -83,7 +83,7 @@ record ChangeMessage(String nodeName, long pid, boolean isForJournal, List<Cover
             for (ChangedFile file : part) {
                 saves.add(ChangeSteps.ofFile(head, file, steps));
             }
-            messages.add(of(new Change(head, part, change.reassignment()), saves, nodes));
+            messages.add(of(change.withFiles(part), saves, nodes));
         }
         return messages;
     }

@@ -92,7 +92,7 @@ public final class ChosenSettings {
                 parts.add(part);
             }
         }
-        return new Change(change.head(), parts, change.reassignment());
+        return change.withFiles(parts);
     }
 
     private static void requireChanged(Change change, List<String> chosen) throws RefusedException {

@@ -86,7 +86,8 @@ final class GuestAdvice {
     }
 
     /** Throws the refusal of an event, unless the present state leaves no reason for it. */
-    void check(Event event) throws IOException {
+    void check(Event found) throws IOException {
+        Event event = found.operation();
         if (!object.file().isOfGuest()) {
             throw verdict.refusal();
         }
@@ -128,7 +129,7 @@ final class GuestAdvice {
             moves =
                     changes(guest, context.selection().get()).stream()
                             .flatMap(change -> change.objects().stream())
-                            .filter(it -> it.has(Event.Migrated.class))
+                            .filter(it -> it.mayHave(Event.Migrated.class))
                             .map(ChangedObject::file)
                             .toList();
         }

@@ -229,7 +229,7 @@ final class LaterChanges {
         return later.change().objects().stream()
                 .anyMatch(
                         object ->
-                                object.has(Event.RolledBack.class)
+                                object.mayHave(Event.RolledBack.class)
                                         || object.has(Event.Restored.class));
     }
 

@@ -343,8 +343,8 @@ final class SelectionUndo {
                 change.objects().stream()
                         .filter(
                                 object ->
-                                        object.has(Event.Destroyed.class)
-                                                || object.has(Event.DestructionBegun.class)
+                                        object.mayHave(Event.Destroyed.class)
+                                                || object.mayHave(Event.DestructionBegun.class)
                                                 || object.has(Event.MovedAside.class))
                         .map(ChangedObject::file)
                         .toList();

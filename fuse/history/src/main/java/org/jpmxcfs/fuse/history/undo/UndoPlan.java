@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.UndoNote.Intent;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
@@ -91,12 +92,15 @@ public record UndoPlan(
         if (actions.isEmpty()) {
             return preview.with(List.of(), List.of(), Optional.empty());
         }
-        Author undoing = by.workingFor(Names.ofText(new AuthorText().user(by)), task(numberedBy));
+        Author undoing =
+                by.workingFor(
+                        Names.ofText(new AuthorText().user(by)),
+                        range(numberedBy, isPartial).request());
         List<Intent> intents = actions.stream().map(UndoPlan::intentOf).toList();
         SharedFiles tree = files.target().files();
         Deque<String> notes = new ArrayDeque<>();
         notes.push(
-                UndoNote.of(undoing, intents, Optional.empty())
+                UndoNote.of(undoing, UndoneChanges.of(changes), intents, Optional.empty())
                         .write(tree, System.currentTimeMillis()));
         try {
             List<Action> done = new ArrayList<>();
@@ -109,6 +113,21 @@ public record UndoPlan(
         } finally {
             notes.forEach(this::discard);
         }
+    }
+
+    /**
+     * Notes in the tree that a user of the tab is about to send this plan as requests.
+     *
+     * @param isWhole whether the requests cover the whole plan
+     */
+    public void announceFor(String user, Optional<String> numberedBy, boolean isWhole)
+            throws IOException {
+        UndoNote.ofTab(
+                        user,
+                        range(numberedBy, isPartial || !isWhole),
+                        UndoneChanges.of(changes),
+                        files.actions().stream().map(UndoPlan::intentOf).toList())
+                .write(files.target().files(), System.currentTimeMillis());
     }
 
     private static Intent intentOf(Action action) {
@@ -131,7 +150,7 @@ public record UndoPlan(
         }
         try {
             notes.push(
-                    UndoNote.of(by, touched, Optional.of(next))
+                    UndoNote.of(by, UndoneChanges.of(changes), touched, Optional.of(next))
                             .write(files.target().files(), System.currentTimeMillis()));
         } catch (IOException withoutQuorum) {
             // The step fails by itself, or becomes a change of its own. A rollback must go on.
@@ -148,17 +167,13 @@ public record UndoPlan(
                 : Optional.of(node.daemon().node());
     }
 
-    private String task(Optional<String> numberedBy) throws IOException {
+    private UndoRange range(Optional<String> numberedBy, boolean isPart) throws IOException {
         boolean isInCluster =
                 files.target().files().kind(CorosyncConf.PATH) != SharedFiles.Kind.NOTHING;
         LongSummaryStatistics numbers =
                 changes.stream().mapToLong(ChangeHead::number).summaryStatistics();
         return new UndoRange(
-                        numbers.getMin(),
-                        numbers.getMax(),
-                        numberedBy.filter(node -> isInCluster),
-                        isPartial)
-                .request();
+                numbers.getMin(), numbers.getMax(), numberedBy.filter(node -> isInCluster), isPart);
     }
 
     private void discard(String note) {

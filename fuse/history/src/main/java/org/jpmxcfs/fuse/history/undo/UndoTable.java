@@ -64,7 +64,29 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
         return Verdict.REVERSED;
     }
 
+    @Override
+    public Verdict cleanedUp(Event.CleanedUp event) {
+        return Verdict.REVERSED;
+    }
+
+    /** The guest may have been started with the edited file, so it gets the same care. */
+    @Override
+    public Verdict lookalike(Event.Lookalike event) {
+        return event.operation().accept(this);
+    }
+
     // --- guests ----------------------------------------------------------------------------------
+
+    @Override
+    public Verdict uidChanged(Event.UidChanged event) {
+        if (event.before().isPresent()) {
+            return Verdict.REVERSED;
+        }
+        return new Verdict(
+                Treatment.LEFT,
+                object.key() + " keeps the uid that it got while it had none",
+                "undo the change that removed its earlier uid");
+    }
 
     @Override
     public Verdict guestCreated(Event.GuestCreated event) {

@@ -121,7 +121,7 @@ record VolumeHistory(
     private boolean hasReplacedData() {
         List<ChangedObject> objects = new Change(head, List.of(file)).objects();
         return objects.stream()
-                .anyMatch(it -> it.has(Event.RolledBack.class) || it.has(Event.Restored.class));
+                .anyMatch(it -> it.mayHave(Event.RolledBack.class) || it.has(Event.Restored.class));
     }
 
     private static boolean hasDisks(Change change) {

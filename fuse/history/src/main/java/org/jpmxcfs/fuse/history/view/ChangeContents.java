@@ -33,7 +33,7 @@ public final class ChangeContents {
             for (ChangedFile file : change.files()) {
                 PathChange edit = editOf(change.head(), file);
                 edits.add(edit);
-                parts.put(edit, new Change(change.head(), List.of(file)));
+                parts.put(edit, change.withFiles(List.of(file)));
             }
         }
         EditContents.forEach(

@@ -201,7 +201,7 @@ final class ChangeGrouping {
         if (byPath.get(file.path()) != change) {
             contacts.add(Contact.INTERLEAVED);
         }
-        if (isLockedByTask(file)) {
+        if (SaveTrace.hasTaskLock(file.path(), file.before())) {
             contacts.add(Contact.LOCKED);
         }
         if (left == PathState.MOVED_AWAY) {
@@ -266,16 +266,5 @@ final class ChangeGrouping {
 
     private static boolean destroysGuest(FileStep file) {
         return file.after().state() == PathState.NOTHING && GuestPath.parse(file.path()) != null;
-    }
-
-    private static boolean isLockedByTask(FileStep file) {
-        GuestPath guest = GuestPath.parse(file.path());
-        return guest != null
-                && file.before()
-                        .file()
-                        .flatMap(objects -> objects.find(ObjectFile.keyOf(guest)))
-                        .flatMap(object -> object.setting("lock"))
-                        .filter(TASK_LOCKS::contains)
-                        .isPresent();
     }
 }

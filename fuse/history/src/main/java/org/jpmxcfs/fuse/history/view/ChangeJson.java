@@ -59,6 +59,7 @@ public final class ChangeJson {
                         .put("nodeName", head.node());
         head.name().ifPresent(name -> json.put("changeName", name.toString()));
         AUTHORS.put(json, head.by());
+        json.put("origin", head.madeBy().label());
         head.takeover().ifPresent(why -> json.put("takeover", why));
         return json;
     }

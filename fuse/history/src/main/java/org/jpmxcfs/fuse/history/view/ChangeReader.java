@@ -10,9 +10,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedFile.Owner;
+import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.TaskKind;
+import org.jpmxcfs.fuse.history.change.UndoRange;
+import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -33,58 +37,32 @@ import org.jpmxcfs.materializer.views.GuestPath;
  */
 final class ChangeReader {
     /**
-     * The name of the change that an undo took back, or NULL. The number of one node means nothing
-     * on another, so this looks for the only earlier change that has the reverse of all its edits.
+     * For an undo of one change by a release that noted only its number: the name, or NULL. The
+     * number of one node means nothing on another, so there this looks for the only earlier change
+     * that has the reverse of all its edits.
      */
     private static final String UNDONE_NAME =
             """
-            SELECT iif(count(*) = 1, min(name), NULL) FROM steps WHERE entry IN (
-                SELECT earlier.change FROM edits own CROSS JOIN edits earlier
-                WHERE own.change = c.id AND earlier.change < c.id
-                    AND earlier.key = own.key AND earlier.object = own.object
-                    AND earlier.old = own.new AND earlier.new = own.old
-                GROUP BY earlier.change
-                HAVING count(*) = (SELECT count(*) FROM edits WHERE change = c.id))""";
-
-    /**
-     * The name of the change that an ordinary edit exactly reverses, and whether only in part; or
-     * NULL. It is among the last eight of one setting. Equal values are secrets, which tell
-     * nothing, and an object that came or went has no parts. A rule of a firewall comes back by
-     * several requests within seconds, of which this finds the last.
-     */
-    private static final String REVERSED_NAME =
-            """
-            SELECT s.name || iif((SELECT count(*) FROM edits WHERE change = s.entry)
-                > (SELECT count(*) FROM edits WHERE change = c.id), ' part', '')
-            FROM (SELECT * FROM edits WHERE change = c.id LIMIT 1) first CROSS JOIN steps s
-            WHERE s.entry IN (
-                SELECT change FROM edits WHERE key = first.key AND object = first.object
-                    AND change < c.id ORDER BY change DESC LIMIT 8)
-            AND NOT EXISTS (
-                SELECT 1 FROM edits own LEFT JOIN edits e
-                    ON e.change = s.entry AND e.object = own.object AND e.key = own.key
-                WHERE own.change = c.id
-                    AND (e.old IS NOT own.new OR own.old = own.new OR e.new != own.old AND NOT EXISTS (
-                        SELECT 1 FROM keys k CROSS JOIN edits x CROSS JOIN change_log l ON l.id = x.change
-                        WHERE k.id = e.key AND k.name = 'rules' AND x.key = e.key AND x.object = e.object
-                            AND x.change > e.change AND x.change < c.id AND x.old = e.new
-                            AND l.time_millis > c.time_millis - 10000)))
-            AND NOT EXISTS (
-                SELECT 1 FROM edits e CROSS JOIN keys k ON k.id = e.key
-                WHERE e.change = s.entry AND k.name = '' AND e.object = first.object AND NOT EXISTS (
-                    SELECT 1 FROM edits WHERE change = c.id AND object = e.object AND key = e.key))
-            ORDER BY s.entry DESC LIMIT 1""";
+            CASE WHEN c.task NOT GLOB 'undo [0-9]*' THEN NULL
+            WHEN c.task GLOB '*@[^:]*' THEN (
+                SELECT iif(count(*) = 1, min(name), NULL) FROM steps WHERE entry IN (
+                    SELECT earlier.change FROM edits own CROSS JOIN edits earlier
+                    WHERE own.change = c.id AND earlier.change < c.id
+                        AND earlier.key = own.key AND earlier.object = own.object
+                        AND earlier.old = own.new AND earlier.new = own.old
+                    GROUP BY earlier.change
+                    HAVING count(*) = (SELECT count(*) FROM edits WHERE change = c.id)))
+            ELSE (SELECT first.name FROM steps s JOIN steps first ON first.entry = s.change
+                WHERE s.entry = CAST(substr(c.task, 6) AS INTEGER)) END""";
 
     static final String HEAD_COLUMNS =
             """
             c.number, c.id, c.time_millis, c.origin, n.name, a.uid, a.login_uid, c.pid, a.program,
             a.api_user, c.task, c.takeover, (SELECT name FROM steps WHERE entry = c.id),
-            CASE WHEN c.task GLOB 'undo *@*' THEN (%s)
-                WHEN c.takeover IS NULL AND (c.task = '' OR c.task GLOB 'qmconfig *') THEN (%s) END,
-            c.client"""
-                    .formatted(UNDONE_NAME, REVERSED_NAME);
+            coalesce(c.undone, '1 ' || %s), c.client, c.traces"""
+                    .formatted(UNDONE_NAME);
 
-    static final int HEAD_COLUMN_COUNT = 15;
+    static final int HEAD_COLUMN_COUNT = 16;
 
     static final String HEAD_TABLES =
             "change_log c CROSS JOIN authors a ON a.id = c.author LEFT JOIN nodes n ON n.id = c.origin";
@@ -167,6 +145,15 @@ final class ChangeReader {
     static ChangeHead head(Row row) throws IOException {
         int origin = (int) row.number(4);
         String node = row.text(5);
+        Author by =
+                new Author(
+                        (int) row.number(6),
+                        (int) row.number(7),
+                        (int) row.number(8),
+                        row.text(9),
+                        row.text(10),
+                        row.text(11));
+        boolean isOfSeveral = UndoRange.of(by).filter(UndoRange::isOfSeveral).isPresent();
         return new ChangeHead(
                 row.number(1),
                 Optional.of(new ChangeName(row.number(13))),
@@ -174,21 +161,13 @@ final class ChangeReader {
                 row.number(3),
                 origin,
                 node == null ? Integer.toUnsignedString(origin) : node,
-                new Author(
-                        (int) row.number(6),
-                        (int) row.number(7),
-                        (int) row.number(8),
-                        row.text(9),
-                        row.text(10),
-                        row.text(11)),
+                by,
+                ChangeOrigin.of(by, SaveTrace.originOf(row.number(16))),
                 Optional.ofNullable(row.text(12)),
-                Optional.ofNullable(row.text(14)).map(ChangeReader::undone),
+                Optional.ofNullable(row.text(14))
+                        .map(UndoneChanges::decode)
+                        .filter(undone -> undone.count() > 1 || !isOfSeveral),
                 row.text(15));
-    }
-
-    private static ChangeHead.Undone undone(String column) {
-        String[] words = column.split(" ", -1);
-        return new ChangeHead.Undone(new ChangeName(Long.parseLong(words[0])), words.length > 1);
     }
 
     Optional<ChangeHead> head(long id) throws IOException {
@@ -236,7 +215,7 @@ final class ChangeReader {
             for (FileRows one : all) {
                 files.add(file(one.from(), one.to(), objects));
             }
-            return new Change(head, files).narrowed(part);
+            return new Change(head, files, Cleanups.in(database, head, files)).narrowed(part);
         }
         for (FileRows one : all) {
             ChangedFile file = file(one.from(), one.to(), Map.of());
@@ -251,7 +230,7 @@ final class ChangeReader {
             }
             part.apply(file).ifPresent(files::add);
         }
-        return new Change(head, files, Optional.empty());
+        return new Change(head, files, Optional.empty(), List.of());
     }
 
     /** Pairs the two paths of each move, and drops those that the change only passed through. */
@@ -337,7 +316,7 @@ final class ChangeReader {
         database.list(
                         """
                         SELECT p.path, f.first, f.last, f.was, f.now, s.path, f.guest, f.guest_name,
-                            f.has_other_lines
+                            f.has_other_lines, f.uid_was, f.uid_now
                         FROM files f JOIN paths p ON p.id = f.path LEFT JOIN paths s ON s.id = f.source
                         WHERE f.change = ? ORDER BY f.last, p.path""",
                         row ->
@@ -349,12 +328,7 @@ final class ChangeReader {
                                         PathState.ofCode(row.number(5)),
                                         row.text(6),
                                         row.flag(7)
-                                                ? Optional.of(
-                                                        owner(
-                                                                head,
-                                                                row.number(7),
-                                                                row.text(8),
-                                                                row.number(3)))
+                                                ? Optional.of(owner(head, row))
                                                 : Optional.empty(),
                                         row.flag(9)),
                         head.firstIndex())
@@ -362,13 +336,21 @@ final class ChangeReader {
         return rows;
     }
 
-    private Owner owner(ChangeHead head, long life, String name, long index) throws IOException {
+    private Owner owner(ChangeHead head, Row file) throws IOException {
+        long life = file.number(7);
+        Optional<String> uidBefore =
+                Optional.ofNullable(file.text(10)).filter(uid -> !uid.isEmpty());
+        Optional<String> uidAfter =
+                Optional.ofNullable(file.text(11)).filter(uid -> !uid.isEmpty());
         return new Owner(
                 life,
-                name,
+                file.text(8),
                 head.hasTask(TaskKind.ROLLBACK)
-                        ? valueAt(life, "parent", index)
-                        : Optional.empty());
+                        ? valueAt(life, "parent", file.number(3))
+                        : Optional.empty(),
+                Map.of(),
+                Optional.of(new Event.UidChanged(uidBefore, uidAfter))
+                        .filter(uid -> !uidBefore.equals(uidAfter)));
     }
 
     private Owner withValuesInEffect(Owner guest, List<ObjectChange> sections, long index)
@@ -382,7 +364,7 @@ final class ChangeReader {
                 }
             }
         }
-        return new Owner(guest.life(), guest.name(), guest.parent(), values);
+        return new Owner(guest.life(), guest.name(), guest.parent(), values, guest.uid());
     }
 
     /** The value of a guest's setting after an entry. */

@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.history.view.GuestRecorder.Life;
@@ -100,6 +102,8 @@ final class ChangeRecorder {
         change.number = head.number();
         change.by = head.by();
         change.client = head.client();
+        change.traces = row.number(ChangeReader.HEAD_COLUMN_COUNT);
+        change.undone = head.undone();
         change.timeMillis = head.timeMillis();
         change.request = new RequestId(row.number(ChangeReader.HEAD_COLUMN_COUNT + 1));
         change.seconds = row.number(ChangeReader.HEAD_COLUMN_COUNT + 2);
@@ -172,16 +176,21 @@ final class ChangeRecorder {
      */
     long record(Step step, Optional<LateAuthor> late, OptionalLong kept) throws IOException {
         Entry written = late.map(named -> madeBy(step.entry(), named.by())).orElse(step.entry());
-        Entry entry = step.undo().apply(written);
+        Optional<UndoNote.Claim> claim = step.undo().apply(written);
+        Entry entry = claim.map(UndoNote.Claim::entry).orElse(written);
         RequestId request =
-                late.filter(named -> named.by().equals(entry.by()))
-                        .map(RequestId::of)
+                claim.map(RequestId::of)
+                        .or(() -> late.map(RequestId::of))
                         .orElseGet(() -> RequestId.of(entry.by()));
+        long traces = 0;
         List<StepReader.Part> parts = step.parts();
         Optional<OpenChange> continued = Optional.empty();
         if (step.transfer().isEmpty()) {
             List<FileStep> files = parse(parts.get(0), entry.index());
             parts = List.of(parser -> files); // parsed only once
+            for (FileStep file : files) {
+                traces |= step.trace().evidence(file, entry.mutation());
+            }
             SaveTrace trace = entry.index() < firstNewEntry ? SaveTrace.NONE : step.trace();
             continued =
                     grouping.continuedBy(
@@ -199,10 +208,12 @@ final class ChangeRecorder {
         change.number = entry.index();
         change.timeMillis = entry.timeMillis();
         change.noteSave(step.trace(), step.version());
+        change.traces |= traces;
         boolean setsTime = entry.mutation() instanceof Mutation.SetMtime;
         change.seconds = setsTime ? Math.max(change.seconds, step.seconds()) : step.seconds();
         if (isMoreSpecific(entry.by(), change.by)) {
             change.attributeTo(entry.by(), request);
+            change.undone = claim.flatMap(UndoNote.Claim::undone);
         }
         if (change.client.isEmpty() && written.by().apiUser().equals(change.by.apiUser())) {
             change.client = late.map(LateAuthor::client).orElse("");
@@ -211,7 +222,7 @@ final class ChangeRecorder {
             database.run("DELETE FROM change_log WHERE id = ?", change.id);
         }
         database.run(
-                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                 change.id,
                 change.number,
                 entry.timeMillis(),
@@ -225,7 +236,9 @@ final class ChangeRecorder {
                 change.firstSeconds,
                 change.client,
                 change.saver,
-                change.lock);
+                change.lock,
+                change.traces,
+                change.undone.map(UndoneChanges::encoded).orElse(null));
         database.run(
                 "INSERT INTO steps VALUES (?, ?, ?, ?)",
                 entry.index(),
@@ -393,11 +406,12 @@ final class ChangeRecorder {
         boolean isSecondOfId = guest.id() == 0 && GuestPath.parse(file.path()) != null;
         database.run(
                 """
-                INSERT INTO files VALUES (?1, ?2, ?3, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
+                INSERT INTO files VALUES (?1, ?2, ?3, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)
                 ON CONFLICT DO UPDATE SET
                     last = ?3, now = ?5, source = iif(?6 = 0, source, ?6),
                     guest = iif(?7 = 0, guest, ?7), guest_name = iif(?7 = 0, guest_name, ?8),
-                    has_other_lines = has_other_lines OR ?9, is_opaque = ?10""",
+                    has_other_lines = has_other_lines OR ?9, is_opaque = ?10,
+                    uid_was = coalesce(uid_was, ?11), uid_now = coalesce(?12, uid_now)""",
                 change.id,
                 ids.path(file.path()),
                 change.number,
@@ -406,8 +420,12 @@ final class ChangeRecorder {
                 file.source().isPresent() ? ids.path(file.source().get()) : 0,
                 guest.id(),
                 guest.name(),
-                file.hasOtherLines() || guest.hasLostUid() || (isSecondOfId && !file.isUnchanged()),
-                change.opaquePaths.contains(file.path()));
+                file.hasOtherLines()
+                        || guest.formerUid().isPresent()
+                        || (isSecondOfId && !file.isUnchanged()),
+                change.opaquePaths.contains(file.path()),
+                guest.formerUid().orElse(null),
+                guest.formerUid().map(former -> guest.uid()).orElse(null));
     }
 
     /** Frees the memory that only a backlog needs. */

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.legacy.StepListing;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -115,6 +116,7 @@ public final class CompleteListing {
                         edit.origin(),
                         nodes.of(edit.origin()),
                         edit.by(),
+                        ChangeOrigin.of(edit.by(), ChangeOrigin.UNKNOWN),
                         Optional.empty(),
                         Optional.empty(),
                         "");

@@ -69,6 +69,9 @@ record FileStep(
 
     /** Whether something changed that is no setting. */
     boolean hasOtherLines() {
+        if (EntryFile.at(path).isPresent() && !before.state().exists() && !isOpaque()) {
+            return false; // Proxmox creates such files without entries
+        }
         // In an unknown file, order and spelling may count too.
         if (before.file().isEmpty() || after.file().isEmpty() || !ObjectFile.hasObjects(path)) {
             return !isUnchanged;

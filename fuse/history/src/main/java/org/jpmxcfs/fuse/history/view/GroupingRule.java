@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 
@@ -22,6 +23,14 @@ enum GroupingRule {
 
     /** Keeps the promise that a change has one version of each file before it, and one after it. */
     INTERLEAVED(false, facts -> facts.has(Contact.INTERLEAVED)),
+
+    /** The tab undoes by several requests, which any worker or task of the API may serve. */
+    SAME_UNDO(
+            true,
+            facts ->
+                    facts.isSameRequest()
+                            && UndoRange.of(facts.first()).isPresent()
+                            && Programs.isOfProxmox(facts.first())),
 
     /**
      * A script's requests follow each other too fast for the access log to tell their saves apart.

@@ -30,6 +30,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  *
  * <ul>
  *   <li>Among the guests that have had an id, the uid decides. The other rules apply without one.
+ *       An edit of the file may replace the uid.
  *   <li>A recorded deletion ends a life, whatever the next guest with that id looks like.
  *   <li>An ended life continues if a configuration that it once had comes back: written by this
  *       program or a state transfer, or by anybody if no deletion was recorded.
@@ -42,10 +43,10 @@ final class GuestRecorder {
      * A life of a guest, by its id in the view, with its newest path, name and uid.
      *
      * @param uid empty if it has none
-     * @param hasLostUid whether the present step has removed it, which changes no setting
+     * @param formerUid present if the step has changed the uid, unless that is the first one
      */
-    record Life(long id, String path, String name, String uid, boolean hasLostUid) {
-        static final Life NONE = new Life(0, "", "", "", false);
+    record Life(long id, String path, String name, String uid, Optional<String> formerUid) {
+        static final Life NONE = new Life(0, "", "", "", Optional.empty());
     }
 
     /**
@@ -133,7 +134,7 @@ final class GuestRecorder {
     }
 
     private static Life life(DerivedDatabase.Row row) throws IOException {
-        return new Life(row.number(1), row.text(2), row.text(3), row.text(4), false);
+        return new Life(row.number(1), row.text(2), row.text(3), row.text(4), Optional.empty());
     }
 
     // --- which life a configuration belongs to --------------------------------------------------
@@ -142,8 +143,10 @@ final class GuestRecorder {
             throws IOException {
         Optional<String> uid = definition(to.after()).uid();
         if (uid.isPresent() && !life.uid().isEmpty()) {
+            // Outside a gap, another uid is an edit, unless it is that of an earlier guest.
             return !uid.get().equals(life.uid())
-                    && !new GuestIdentity(definition(from.before())).isProvisional();
+                    && !new GuestIdentity(definition(from.before())).isProvisional()
+                    && (cause.isTransfer() || withUidOf(to.after(), ended(key)).isPresent());
         }
         return cause.isTransfer()
                 && definition(from.before()).isAnotherThan(definition(to.after()))
@@ -190,8 +193,6 @@ final class GuestRecorder {
         Optional<Life> identified = withUidOf(created, ended);
         if (identified.isPresent()) {
             return identified;
-        } else if (definition(created).uid().isPresent()) {
-            ended = ended.stream().filter(one -> one.life().uid().isEmpty()).toList();
         }
         // An editor has just renamed the file, in order to create it again.
         if (!ended.isEmpty()
@@ -199,6 +200,9 @@ final class GuestRecorder {
                 && Math.abs(change.seconds * 1_000 - ended.get(0).movedAwayMillis())
                         <= HistoryView.PAUSE_SECONDS_MAX * 1_000) {
             return Optional.of(ended.get(0).life());
+        }
+        if (definition(created).uid().isPresent()) {
+            ended = ended.stream().filter(one -> one.life().uid().isEmpty()).toList();
         }
         Optional<UndoRange> undo = UndoRange.of(change.by);
         boolean bringsBack =
@@ -262,7 +266,7 @@ final class GuestRecorder {
                                 file.path(),
                                 "",
                                 "",
-                                false);
+                                Optional.empty());
         if (continued.isPresent()) {
             database.run("UPDATE objects SET until = ? WHERE id = ?", OPEN, life.id());
         }
@@ -338,8 +342,14 @@ final class GuestRecorder {
         String name = guest.guestName().orElse(life.name());
         GuestDefinition config = definition(file.after());
         String uid = config.text().isEmpty() ? life.uid() : config.uid().orElse("");
+        boolean isEdit = !uid.equals(life.uid()) && (!life.uid().isEmpty() || hasLostUid(life));
         Life next =
-                new Life(life.id(), file.path(), name, uid, uid.isEmpty() && !life.uid().isEmpty());
+                new Life(
+                        life.id(),
+                        file.path(),
+                        name,
+                        uid,
+                        Optional.of(life.uid()).filter(former -> isEdit));
         if (!next.equals(life)) {
             database.run(
                     "UPDATE objects SET path = ?, guest_name = ?, uid = ? WHERE id = ?",
@@ -349,5 +359,12 @@ final class GuestRecorder {
                     life.id());
         }
         return next;
+    }
+
+    private boolean hasLostUid(Life life) throws IOException {
+        return database.number(
+                        "SELECT 1 FROM files WHERE guest = ? AND guest != 0 AND uid_now = ''",
+                        life.id())
+                != 0;
     }
 }

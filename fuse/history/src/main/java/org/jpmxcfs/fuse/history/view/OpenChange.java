@@ -3,8 +3,10 @@ package org.jpmxcfs.fuse.history.view;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -64,6 +66,12 @@ final class OpenChange {
 
     /** The version of the tree after its last step. */
     long version;
+
+    /** What its steps show of their origin; see {@link SaveTrace#evidence}. */
+    long traces;
+
+    /** What it takes back, if the note of an undo says so. */
+    Optional<UndoneChanges> undone = Optional.empty();
 
     OpenChange(long id, int origin, boolean isTransfer, long firstSeconds) {
         this.firstSeconds = firstSeconds;

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.history.view;
 
+import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.LateAuthor;
@@ -7,7 +8,8 @@ import org.jpmxcfs.materializer.history.LateAuthor;
 /**
  * Tells the requests of one process apart, without their values.
  *
- * @param code as stored: positive for the hash of a text, negative for a logged request
+ * @param code as stored: positive for the hash of a text or the inode of a note, negative for a
+ *     logged request
  */
 record RequestId(long code) {
     static final RequestId NONE = new RequestId(0);
@@ -26,6 +28,13 @@ record RequestId(long code) {
         return late.source() == LateAuthor.Source.ACCESS_LOG
                 ? new RequestId(-late.firstIndex())
                 : of(late.by());
+    }
+
+    /** The requests of an undo in the tab have several processes, but one note. */
+    static RequestId of(UndoNote.Claim claim) {
+        return claim.tabNote().isPresent()
+                ? new RequestId(claim.tabNote().getAsLong())
+                : of(claim.entry().by());
     }
 
     /** Whether it stands for exactly one request in pveproxy's access log. */

@@ -3,10 +3,14 @@ package org.jpmxcfs.fuse.history.view;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.ClusterLock;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * What the tree shows of how a file was saved, on every node and without an author.
@@ -22,6 +26,10 @@ record SaveTrace(long pid, long ownLock, Set<Long> heldLocks) {
     static final SaveTrace NONE = new SaveTrace(0, 0, Set.of());
 
     private static final int PID_DIGITS_MAX = 10;
+
+    // The bits of evidence.
+    private static final long BY_PROXMOX = 1;
+    private static final long BY_OTHER = 2;
 
     /**
      * The trace of a step from one path to another.
@@ -47,5 +55,47 @@ record SaveTrace(long pid, long ownLock, Set<Long> heldLocks) {
         Attributes own = tree.find(TreePaths.LOCKS + "/" + ClusterLock.nameFor(target));
         boolean isHeld = own != null && held.contains(own.inode());
         return new SaveTrace(Long.parseLong(pid), isHeld ? own.inode() : 0, held);
+    }
+
+    /**
+     * What a step shows of its origin, as bits. Those of a change's steps are combined by "or".
+     *
+     * <p>The temporary name alone shows nothing, because scripts use {@code FILE.tmp.$$}, too.
+     */
+    long evidence(FileStep file, Mutation mutation) {
+        if (pid != 0) {
+            return ownLock != 0
+                            || hasTaskLock(file.path(), file.before())
+                            || hasTaskLock(file.path(), file.after())
+                    ? BY_PROXMOX
+                    : 0;
+        }
+        // Proxmox deletes such files and moves guests, but writes them in no other way.
+        boolean isWritten =
+                mutation instanceof Mutation.Write
+                        || mutation instanceof Mutation.Truncate
+                        || (mutation instanceof Mutation.Rename rename
+                                && file.after().state() == PathState.FILE
+                                && GuestPath.parse(rename.from().path()) == null);
+        return isWritten && ObjectFile.hasObjects(file.path()) ? BY_OTHER : 0;
+    }
+
+    /** The origin that some evidence shows; unknown if there is none, or if it is contradictory. */
+    static ChangeOrigin originOf(long evidence) {
+        if (evidence == BY_PROXMOX) {
+            return ChangeOrigin.PROXMOX;
+        }
+        return evidence == BY_OTHER ? ChangeOrigin.OTHER : ChangeOrigin.UNKNOWN;
+    }
+
+    /** Whether a version is that of a guest, with the lock of a task that changes it. */
+    static boolean hasTaskLock(String path, FileStep.Version version) {
+        GuestPath guest = GuestPath.parse(path);
+        return guest != null
+                && version.file()
+                        .flatMap(objects -> objects.find(ObjectFile.keyOf(guest)))
+                        .flatMap(object -> object.setting("lock"))
+                        .filter(ChangeGrouping.TASK_LOCKS::contains)
+                        .isPresent();
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.UndoNote;
@@ -57,7 +57,7 @@ final class StepReader {
             long sizeBytes,
             Optional<StateTransfer> transfer,
             SaveTrace trace,
-            UnaryOperator<Entry> undo) {}
+            Function<Entry, Optional<UndoNote.Claim>> undo) {}
 
     /**
      * Why the tree was replaced, and where the history had got to.
@@ -326,7 +326,7 @@ final class StepReader {
                         sizeOf(before.values()) + sizeOf(after.values()),
                         Optional.of(transfer),
                         SaveTrace.NONE,
-                        UnaryOperator.identity()));
+                        step -> Optional.empty()));
     }
 
     /** The certificate of the cluster's authority, which a node replaces when it joins one. */

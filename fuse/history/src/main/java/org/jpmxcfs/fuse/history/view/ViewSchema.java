@@ -33,11 +33,12 @@ final class ViewSchema {
 
             -- The id of a change is its first entry, and its number the last one so far. Of a request
             -- to the API that is no task there is only a RequestId, because it has values. Of
-            -- saver and lock, see OpenChange.
+            -- the last four columns, see OpenChange.
             CREATE TABLE change_log (
                 id INTEGER PRIMARY KEY, number INTEGER, time_millis INTEGER, origin INTEGER,
                 author INTEGER, pid INTEGER, task TEXT, request INTEGER, takeover TEXT,
-                seconds INTEGER, first_seconds INTEGER, client TEXT, saver INTEGER, lock INTEGER);
+                seconds INTEGER, first_seconds INTEGER, client TEXT, saver INTEGER, lock INTEGER,
+                traces INTEGER, undone TEXT);
             CREATE INDEX changes_by_number ON change_log (number);
             CREATE INDEX changes_by_time ON change_log (time_millis, number);
             -- A change has the name of its first step, and is found by that of any step. ChangeBounds
@@ -50,11 +51,12 @@ final class ViewSchema {
                 entry INTEGER PRIMARY KEY, version_before INTEGER, version_after INTEGER,
                 from_millis INTEGER, to_millis INTEGER);
 
-            -- No other change touches a path between its first and last entry.
+            -- No other change touches a path between its first and last entry. The uids of a guest are
+            -- NULL unless it lost or replaced one, and empty where it had none.
             CREATE TABLE files (
                 change INTEGER, path INTEGER, first INTEGER, last INTEGER, was INTEGER, now INTEGER,
                 source INTEGER, guest INTEGER, guest_name TEXT, has_other_lines INTEGER,
-                is_opaque INTEGER, PRIMARY KEY (change, path)) WITHOUT ROWID;
+                is_opaque INTEGER, uid_was TEXT, uid_now TEXT, PRIMARY KEY (change, path)) WITHOUT ROWID;
             CREATE INDEX files_by_path ON files (path);
             CREATE INDEX files_by_guest ON files (guest) WHERE guest != 0;
 

@@ -77,7 +77,7 @@ class FastExportTest {
         assertEquals(new FastExport.Exported(17, 6), exported);
         git(repository, "fsck", "--strict");
         assertEquals(
-                "vm 100 a: migrated a -> b\nvm 100 a: cores 1 -> 2\nvm 100 a: created on a\n",
+                "vm 100 a: file moved a -> b\nvm 100 a: cores 1 -> 2\nvm 100 a: created on a\n",
                 git(repository, "log", "--follow", "--format=%s", "main", "--", ON_B));
         assertEquals("cores: 1\nmemory: 512\nname: a\n", git(repository, "show", "main~5:" + ON_A));
         assertEquals(

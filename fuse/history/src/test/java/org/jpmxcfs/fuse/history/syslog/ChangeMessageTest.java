@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
@@ -71,6 +72,7 @@ class ChangeMessageTest {
                         0,
                         "0",
                         ALICE,
+                        ChangeOrigin.OTHER,
                         Optional.empty(),
                         Optional.empty(),
                         "");
@@ -228,6 +230,7 @@ class ChangeMessageTest {
                         0,
                         "0",
                         ALICE,
+                        ChangeOrigin.OTHER,
                         Optional.empty(),
                         Optional.empty(),
                         "");

@@ -48,7 +48,9 @@ class ChosenSettingsTest {
 
         assertEquals("cores: 4\nipconfig0: ip=dhcp\n", bench.text(GUEST));
         assertEquals(
-                List.of("vm 103: undo of part of %d: ipconfig0 set to ip=dhcp".formatted(change)),
+                List.of(
+                        "vm 103: undo of part of %s: ipconfig0 set to ip=dhcp"
+                                .formatted(bench.label(change))),
                 bench.newestWords());
         assertTrue(plan(change, "ipconfig0").isEmpty());
         bench.undo(change);

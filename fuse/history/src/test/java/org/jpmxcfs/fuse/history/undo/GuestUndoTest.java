@@ -379,6 +379,22 @@ class GuestUndoTest {
     }
 
     @Test
+    void shouldGiveALostUidBackAfterProxmoxHasMadeAnother() throws IOException {
+        String config = "cores: 2\nmeta: " + IDENTITY + "\n";
+        bench.save(ON_A, config);
+        long overwritten = bench.save(ON_A, "cores: 4\n");
+        bench.save(ON_A, "cores: 4\nmeta: rtime=2,uid=eeeeefffffggggghhhhh\n");
+
+        UndoPlan plan = bench.plan(undo -> undo.of(overwritten));
+
+        assertEquals(config, contentOf(plan.files()));
+        assertEquals(
+                List.of(
+                        "vm 103 gets its uid aaaaabbbbbcccccddddd back; backups made since have the uid eeeeefffffggggghhhhh"),
+                plan.notes());
+    }
+
+    @Test
     void shouldNotBringBackAUidThatAnotherGuestHasAdopted() throws IOException {
         String config = "cores: 2\nmeta: " + IDENTITY + "\n";
         long before = bench.save(ON_A, config);

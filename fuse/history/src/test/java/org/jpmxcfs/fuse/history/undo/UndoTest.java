@@ -209,7 +209,7 @@ class UndoTest {
 
         assertEquals("keyboard: de\n", bench.text(OPTIONS));
         assertEquals(
-                List.of("datacenter: undo of " + first + ": keyboard fr -> de"),
+                List.of("datacenter: undo of " + bench.label(first) + ": keyboard fr -> de"),
                 bench.newestWords());
         assertTrue(bench.plan(planner -> planner.of(first)).isEmpty());
         bench.undo(undo);

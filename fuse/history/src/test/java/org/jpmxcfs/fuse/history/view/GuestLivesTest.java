@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
@@ -163,7 +162,7 @@ class GuestLivesTest {
                                 0,
                                 Optional.empty(),
                                 SaveTrace.NONE,
-                                UnaryOperator.identity()),
+                                written -> Optional.empty()),
                         Optional.empty(),
                         OptionalLong.empty());
             }
@@ -228,9 +227,26 @@ class GuestLivesTest {
         assertEquals(List.of(), newestWords());
 
         story.later(VIM).rewrite(PATH, WIKI);
-        assertEquals(List.of("vm 200 wiki: changed"), newestWords());
+        assertEquals(List.of("vm 200 wiki: uid removed (was aaaaabbbbbcccccddddd)"), newestWords());
 
-        story.later(VIM).save(PATH, WIKI + OTHER_UID);
+        story.later(story.task("ann@pve", "vzdump 200")).save(PATH, WIKI + OTHER_UID);
+        assertEquals(List.of("vm 200 wiki: uid set to eeeeefffffggggghhhhh"), newestWords());
+        assertTrue(isSame(created));
+    }
+
+    @Test
+    void shouldShowTheReplacementOfAUidAsAnEdit() throws IOException {
+        story.later(VIM).save(PATH, WIKI + UID);
+
+        story.later(VIM).write(PATH, WIKI + OTHER_UID);
+        assertEquals(
+                List.of("vm 200 wiki: uid aaaaabbbbbcccccddddd -> eeeeefffffggggghhhhh"),
+                newestWords());
+
+        story.later(VIM).rewrite(PATH, WIKI + UID);
+        assertEquals(
+                List.of("vm 200 wiki: uid eeeeefffffggggghhhhh -> aaaaabbbbbcccccddddd"),
+                newestWords());
         assertTrue(isSame(created));
     }
 

@@ -277,7 +277,7 @@ class HistoryViewTest {
         story.name(start + 1, story.lastIndex(), "ben@pve");
 
         assertEquals(
-                List.of("name web -> www", "migrated node2 -> node1", "name www -> shop"),
+                List.of("name web -> www", "file moved node2 -> node1", "name www -> shop"),
                 told().lines().map(line -> line.replaceFirst(".*: ", "")).toList());
     }
 
@@ -440,7 +440,7 @@ class HistoryViewTest {
         assertEquals(
                 """
                 vim | vm 103 old: name db -> old
-                vim | vm 103 old: destroyed
+                vim | vm 103 old: file deleted
                 vim | vm 103 new: created on node1
                 """,
                 told());
@@ -495,9 +495,9 @@ class HistoryViewTest {
 
         assertEquals(
                 List.of(
-                        "vm 103 other: destroyed",
+                        "vm 103 other: file deleted",
                         "vm 103 other: created on node1",
-                        "vm 104 web: migrated node2 -> node1"),
+                        "vm 104 web: file moved node2 -> node1"),
                 told().lines().skip(1).map(line -> line.substring(" | ".length())).toList());
         try (HistoryView view = story.view()) {
             assertEquals(2, view.guests().withId(103).size());

@@ -48,8 +48,8 @@ class ReleasedDataTest {
             ct 200 dns: created on node1
             storage nas: created (nfs)
             vm 103 db: memory 4096 -> 512
-            ct 200 dns: destroyed
-            vm 103 db: migrated node1 -> node2
+            ct 200 dns: file deleted
+            vm 103 db: file moved node1 -> node2
             vm 103 db: cores 2 -> 4
             vm 103 db: scsi1 detached
             ct 200 proxy: created on node1
@@ -60,7 +60,7 @@ class ReleasedDataTest {
             """
             datacenter: keyboard set to de
             datacenter: keyboard de -> fr
-            datacenter: undo of 55: keyboard fr -> de
+            datacenter: undo of tfnkwfpv: keyboard fr -> de
             """;
 
     @Parameter String release;

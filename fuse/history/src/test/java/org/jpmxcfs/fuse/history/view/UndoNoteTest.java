@@ -9,6 +9,8 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.UndoNote.Intent;
+import org.jpmxcfs.fuse.history.change.UndoneChanges;
+import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
@@ -82,7 +84,10 @@ class UndoNoteTest {
                     .save(intent.path(), Names.ofBytes(intent.present().orElseThrow()));
             UndoNote note =
                     UndoNote.of(
-                            UNDO, List.of(intent), Optional.of(intent).filter(it -> isRequested));
+                            UNDO,
+                            new UndoneChanges(List.of(new ChangeName(1)), 1),
+                            List.of(intent),
+                            Optional.of(intent).filter(it -> isRequested));
             story.later(UNDO.withoutApiUser())
                     .save("priv/jpmxcfs/undo/1-a", Names.ofBytes(StatusJson.bytes(note)));
             long start = story.lastIndex();

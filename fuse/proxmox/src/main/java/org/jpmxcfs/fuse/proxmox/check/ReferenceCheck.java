@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.Reference;
 import org.jpmxcfs.fuse.proxmox.Reference.Target;
@@ -21,7 +20,6 @@ import org.jpmxcfs.fuse.proxmox.UserFile.EntryType;
 /** Finds dangling references. */
 final class ReferenceCheck {
     private static final String FABRICS = "sdn/fabrics.cfg";
-    private static final Pattern BUILT_IN_ROLE = Pattern.compile("Administrator|NoAccess|PVE\\w+");
 
     private final ConfigFiles files;
     private final Map<Target, Set<String>> known = new EnumMap<>(Target.class);
@@ -105,8 +103,7 @@ final class ReferenceCheck {
     private boolean isUnknown(Mention mention) {
         Named named = mention.named();
         return !known(named.target()).contains(named.name())
-                && !(named.target() == Target.ROLE
-                        && BUILT_IN_ROLE.matcher(named.name()).matches());
+                && !(named.target() == Target.ROLE && UserFile.isBuiltInRole(named.name()));
     }
 
     private void add(String path, Mention mention) {

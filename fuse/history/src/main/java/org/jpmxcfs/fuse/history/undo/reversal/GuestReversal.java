@@ -87,12 +87,21 @@ public final class GuestReversal {
         GuestIdentity before = file.before().map(GuestIdentity::in).orElse(GuestIdentity.NONE);
         GuestIdentity after = file.after().map(GuestIdentity::in).orElse(GuestIdentity.NONE);
         GuestIdentity present = file.present().map(GuestIdentity::in).orElse(before);
+        // Proxmox gives a guest that has lost its uid a new one with its next save.
+        boolean wasRemoved = file.after().isPresent() && after.uid().isEmpty();
         boolean wasOverwritten =
-                isUndo && present.uid().equals(after.uid()) && !before.isProvisional();
+                isUndo
+                        && (wasRemoved || present.uid().equals(after.uid()))
+                        && !before.isProvisional();
         boolean isLost =
                 before.uid().isPresent()
                         && !before.uid().equals(present.uid())
                         && (present.uid().isEmpty() || wasOverwritten);
+        if (isLost && present.uid().isPresent()) {
+            notes.add(
+                    "%s gets its uid %s back; backups made since have the uid %s"
+                            .formatted(key, before.uid().get(), present.uid().get()));
+        }
         return isLost
                 ? before.uidWrittenInto(present.writtenInto(result))
                 : present.writtenInto(result);
