@@ -218,10 +218,10 @@
     });
   }
 
-  async function askHistory(path, params, onRetry) {
+  async function askHistory(path, params, onRetry, method = "GET") {
     for (let tries = 1; ; tries++) {
       try {
-        return await request("GET", ROUTES + path, params);
+        return await request(method, ROUTES + path, params);
       } catch (error) {
         if (error.status === NOT_IMPLEMENTED) {
           error.message = "Install the package jpmxcfs-proxmox-ui also on the node that records the history.";
@@ -424,7 +424,7 @@
     async function showPlan() {
       const only = chosen.size < names.length && { only: names.filter((name) => chosen.has(name)).join(",") };
       const route = row.guest ? `/guests/${row.guest}/undo` : `${path}/plan`;
-      const askPlan = () => askHistory(route, { change: row.number, source, ...only });
+      const askPlan = (method) => askHistory(route, { change: row.number, source, ...only }, undefined, method);
       const asked = (preview = { askPlan });
       dialog.down("#confirm").setDisabled(true);
       let html = paragraph("Choose a setting.");
@@ -446,7 +446,10 @@
     async function confirmed() {
       dialog.setLoading(true);
       const { plan, askPlan } = preview;
+      // The history calls requests an undo only while that is announced. An older node has no such routes.
+      await askPlan("POST").catch(() => {});
       const remarks = await (row.guest ? carryOut : carryOutWhole)(plan, askPlan).catch((error) => [error.message]);
+      await askHistory(`/announcement?${new URLSearchParams({ source })}`, {}, undefined, "DELETE").catch(() => {});
       dialog.close();
       afterwards();
       if (remarks.length) {

@@ -1,7 +1,7 @@
 package Jpmxcfs::Routes;
 
-# The routes below /cluster/jpmxcfs. They only read. Proxmox checks the login and forwards the request; the daemon
-# decides what the user may see, from the privileges that are passed on here.
+# The routes below /cluster/jpmxcfs. They change no configuration. Proxmox checks the login and forwards the request;
+# the daemon decides what the user may see, from the privileges that are passed on here.
 
 use strict;
 use warnings;
@@ -33,6 +33,7 @@ my %GUEST = (vmid => { type => 'integer', minimum => 1, maximum => 999_999_999, 
 my %CHANGE = (change => { type => 'integer', minimum => 1, maximum => 1 << 53, description => 'Its number.' });
 my %ONLY = (only => optional('string', 'Only these settings, with commas.', pattern => '[^,]+(,[^,]+)*'));
 my %NODE = (node => { type => 'string', format => 'pve-node', description => 'The node.' });
+my %SOURCE = (source => optional('string', 'The node whose history is asked.', format => 'pve-node'));
 my %FILTERS = (
     user => optional('string', 'A part of the name of the user.', maxLength => 128),
     setting => optional('string', 'A part of the name of a setting.', maxLength => 128),
@@ -184,16 +185,28 @@ sub changes {
 
 sub add_route {
     my (%route) = @_;
-    my $source = optional('string', 'The node whose history is asked.', format => 'pve-node');
     return __PACKAGE__->register_method({
         %route{qw(name path description code)},
-        method => 'GET',
+        method => $route{method} // 'GET',
         protected => 1,
         proxyto_callback => \&source_node,
         permissions => { check => ['perm', @{ $route{needs} }] },
-        parameters => { additionalProperties => 0, properties => { %{ $route{takes} }, source => $source } },
+        parameters => { additionalProperties => 0, properties => { %{ $route{takes} }, %SOURCE } },
         returns => { type => 'object' },
     });
+}
+
+# A plan is asked for by GET. POST also announces that its requests follow, so that the history shows them as an undo.
+sub add_plan_routes {
+    my (%route) = @_;
+    add_route(%route, code => sub { $route{code}->($_[0], JSON::PP::false) });
+    return add_route(
+        %route,
+        name => "announce_$route{name}",
+        method => 'POST',
+        description => 'The same as GET, and announces that the user is about to send these requests.',
+        code => sub { $route{code}->($_[0], JSON::PP::true) },
+    );
 }
 
 __PACKAGE__->register_method({
@@ -253,7 +266,7 @@ add_route(
     },
 );
 
-add_route(
+add_plan_routes(
     name => 'undo',
     path => 'guests/{vmid}/undo',
     description => "The requests to the guest's route 'config' that would undo a change. Nothing is changed.",
@@ -263,7 +276,7 @@ add_route(
         my ($guest, $change) = map { 0 + $_ } @{ $_[0] }{qw(vmid change)};
         my @only = split /,/, $_[0]{only} // '';
         my %request = (user => user_for_guest($guest), guest => 0 + $guest, change => $change, only => \@only);
-        my $plan = Jpmxcfs::Daemon::ask({ request => 'tab-undo', %request });
+        my $plan = Jpmxcfs::Daemon::ask({ request => 'tab-undo', announces => $_[1], %request });
         # An older daemon ignores the choice, and plans the whole undo.
         if (@only && !$plan->{only}) {
             Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs undoes only whole changes; upgrade it');
@@ -280,7 +293,7 @@ for my $tab (
     ['guest_plan', 'guests/{vmid}', ['/vms/{vmid}', ['VM.Audit']], \%GUEST],
 ) {
     my ($name, $path, $needs, $takes) = @$tab;
-    add_route(
+    add_plan_routes(
         name => $name,
         path => "$path/plan",
         description => 'The requests that would undo a change of other objects than guests. Nothing is changed.',
@@ -288,10 +301,26 @@ for my $tab (
         takes => { %$takes, %CHANGE },
         code => sub {
             my %request = (user => user_for_everything(), change => 0 + $_[0]{change});
-            return Jpmxcfs::Daemon::ask({ request => 'tab-plan', %request });
+            return Jpmxcfs::Daemon::ask({ request => 'tab-plan', announces => $_[1], %request });
         },
     );
 }
+
+__PACKAGE__->register_method({
+    name => 'end_undo',
+    path => 'announcement',
+    method => 'DELETE',
+    description => 'Ends the undo that this user has announced.',
+    protected => 1,
+    proxyto_callback => \&source_node,
+    permissions => { user => 'all' },
+    parameters => { additionalProperties => 0, properties => \%SOURCE },
+    returns => { type => 'null' },
+    code => sub {
+        Jpmxcfs::Daemon::ask({ request => 'tab-undo-end', user => PVE::RPCEnvironment::get()->get_user() });
+        return;
+    },
+});
 
 add_route(
     name => 'findings',

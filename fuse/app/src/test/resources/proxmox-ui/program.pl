@@ -21,7 +21,7 @@ my %parameters = map { /(\w+)=(.*)/ } @words;
 my $json = JSON::PP->new->canonical->utf8;
 
 if ($action eq 'routes') {
-    for my $route (sort { $a->{path} cmp $b->{path} } values %StandIns::ROUTES) {
+    for my $route (sort { $a->{path} cmp $b->{path} || $a->{method} cmp $b->{method} } values %StandIns::ROUTES) {
         my $check = $route->{permissions}{check};
         print $route->{method} // 'BELOW', " /$route->{path}", $check ? " $check->[1] @{ $check->[2] }" : '', "\n";
     }

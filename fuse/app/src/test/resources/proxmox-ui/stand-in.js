@@ -115,7 +115,9 @@ Object.assign(window, {
     Utils: {
       API2Request({ method, url, params, success, failure }) {
         log(`${method} ${url} ${new URLSearchParams(params)}`.trim());
-        const result = answers.shift();
+        // An undo must go on although its announcement is refused, as by an older node.
+        const isAnnouncement = method !== "GET" && url.startsWith("/cluster/jpmxcfs");
+        const result = isAnnouncement ? { status: 501, message: "not implemented" } : answers.shift();
         setTimeout(() => (result.status ? failure : success)({ result }));
       },
     },

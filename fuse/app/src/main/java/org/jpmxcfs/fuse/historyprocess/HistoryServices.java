@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.history.mail.DailyMail;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.http.api.ApiContext;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
@@ -151,18 +152,14 @@ final class HistoryServices {
                         files,
                         this::isUpToDate,
                         this::missingAuthors,
+                        () -> UndoPlan.numberedBy(daemon.status()),
                         HistoryTab.WORK_MAX);
         handlers.answer(TabRequests.ListChanges.class, tab::changes);
         handlers.answer(
                 TabRequests.ListBlame.class, request -> tab.blame(request.user(), request.guest()));
-        handlers.answer(
-                TabRequests.PlanUndo.class,
-                request ->
-                        tab.undo(
-                                request.user(), request.guest(), request.change(), request.only()));
-        handlers.answer(
-                TabRequests.PlanWholeUndo.class,
-                request -> tab.plan(request.user(), request.change()));
+        handlers.answer(TabRequests.PlanUndo.class, tab::undo);
+        handlers.answer(TabRequests.PlanWholeUndo.class, tab::plan);
+        handlers.answer(TabRequests.EndUndo.class, tab::endUndo);
         handlers.answer(
                 TabRequests.ListFindings.class,
                 request ->

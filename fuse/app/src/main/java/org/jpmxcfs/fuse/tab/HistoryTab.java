@@ -10,9 +10,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -33,17 +35,19 @@ import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
- * Answers the requests of the tab. It changes nothing. A worker of pvedaemon waits for each answer,
- * so none takes long, and none starts a program of Proxmox. Any thread.
+ * Answers the requests of the tab. It writes nothing but the notes of undos. A worker of pvedaemon
+ * waits for each answer, so none takes long, and none starts a program of Proxmox. Any thread.
  *
  * @param node the name of this node
  * @param isUpToDate false while an observer has lost track, and so may take a guest for the earlier
  *     one with its id
  * @param notes see {@link TabChanges#notes}
+ * @param numberedBy see {@link UndoPlan#numberedBy}
  * @param workMax after which a request is refused
  */
 public record HistoryTab(
@@ -52,6 +56,7 @@ public record HistoryTab(
         SharedFiles tree,
         BooleanSupplier isUpToDate,
         Supplier<List<String>> notes,
+        Supplier<Optional<String>> numberedBy,
         Duration workMax) {
     /** A search ends after this time, and the next page continues it. */
     private static final Duration SEARCH_MAX = Duration.ofMillis(700);
@@ -105,13 +110,32 @@ public record HistoryTab(
      */
     public TabUndo undo(TabUser user, long guest, long number, List<String> only)
             throws IOException {
+        return undo(new TabRequests.PlanUndo(user, guest, number, only, false));
+    }
+
+    /** The same, and announces the undo if that is asked for. */
+    public TabUndo undo(TabRequests.PlanUndo asked) throws IOException {
         return read(
-                reader -> plan(reader, user, present(reader.view(), user, guest), number, only));
+                reader -> plan(reader, present(reader.view(), asked.user(), asked.guest()), asked));
     }
 
     /** Plans to undo a whole change, of which the user sees at least a part. */
     public TabPlan plan(TabUser user, long number) throws IOException {
-        return read(reader -> planWhole(reader, user, number));
+        return plan(new TabRequests.PlanWholeUndo(user, number, false));
+    }
+
+    /** The same, and announces the undo if that is asked for. */
+    public TabPlan plan(TabRequests.PlanWholeUndo asked) throws IOException {
+        return read(reader -> planWhole(reader, asked.user(), asked.change(), asked.announces()));
+    }
+
+    /** Deletes the note of a user's undo, if there is one. */
+    public Request.Done endUndo(TabRequests.EndUndo asked) throws IOException {
+        String note = UndoNote.pathForTab(Names.ofText(asked.user()));
+        if (tree.kind(note) != SharedFiles.Kind.NOTHING) {
+            tree.delete(note);
+        }
+        return new Request.Done();
     }
 
     /** The findings of {@code check}. They name objects of all kinds. */
@@ -219,7 +243,8 @@ public record HistoryTab(
                 .orElseThrow(() -> new RefusedException("there is no guest " + id, ""));
     }
 
-    private TabPlan planWhole(HistoryReader reader, TabUser user, long number) throws IOException {
+    private TabPlan planWhole(HistoryReader reader, TabUser user, long number, boolean announces)
+            throws IOException {
         HistoryView view = reader.view();
         AllowList allowed = new AllowList(user, view, node);
         Optional<Change> found = view.change(number);
@@ -243,7 +268,11 @@ public record HistoryTab(
                             RestorationTarget.of(tree),
                             new UndoOptions(false, allowed::author, false, List.of(), false),
                             undo -> undo.of(number));
-            return TabPlan.of(node, change, plan, allowed, view.guests());
+            TabPlan requests = TabPlan.of(node, change, plan, allowed, view.guests());
+            if (announces && !requests.steps().isEmpty()) {
+                plan.announceFor(Names.ofText(user.name()), numberedBy.get(), true);
+            }
+            return requests;
         } catch (RefusedException refused) {
             // To the planner, an object that ordinary requests have brought back is another one.
             if (TabPlan.isOutOfEffect(change, tree)) {
@@ -255,9 +284,11 @@ public record HistoryTab(
         }
     }
 
-    private TabUndo plan(
-            HistoryReader reader, TabUser user, GuestLife guest, long number, List<String> only)
+    private TabUndo plan(HistoryReader reader, GuestLife guest, TabRequests.PlanUndo asked)
             throws IOException {
+        TabUser user = asked.user();
+        long number = asked.change();
+        List<String> only = asked.only();
         ChangedFile file =
                 reader.view().change(number).stream()
                         .flatMap(change -> change.files().stream())
@@ -296,6 +327,10 @@ public record HistoryTab(
             GuestPath path = GuestPath.parse(action.path());
             if (action.guestUpdate().isPresent() && path.id() == guest.path().id()) {
                 TabUndo.Parts parts = TabUndo.Parts.of(action.guestUpdate().get(), user);
+                if (asked.announces() && !parts.requests().isEmpty()) {
+                    plan.announceFor(
+                            Names.ofText(user.name()), numberedBy.get(), parts.forRoot().isEmpty());
+                }
                 return new TabUndo(
                         node,
                         ProxmoxApi.route(path),

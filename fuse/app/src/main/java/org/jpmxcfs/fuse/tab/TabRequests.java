@@ -28,9 +28,15 @@ public final class TabRequests {
     @JsonTypeName("tab-blame")
     public record ListBlame(TabUser user, long guest) implements Request<TabBlame> {}
 
-    /** Asks how the History tab can undo a change of a guest. Nothing is changed. */
+    /**
+     * Asks how the History tab can undo a change of a guest.
+     *
+     * @param announces whether the user is about to send the requests, so that the history shows
+     *     them as an undo
+     */
     @JsonTypeName("tab-undo")
-    public record PlanUndo(TabUser user, long guest, long change, List<String> only)
+    public record PlanUndo(
+            TabUser user, long guest, long change, List<String> only, boolean announces)
             implements Request<TabUndo> {
         /** An older package of the tab names no settings. */
         public PlanUndo {
@@ -38,9 +44,14 @@ public final class TabRequests {
         }
     }
 
-    /** Asks how the History tab can undo any other change. Nothing is changed. */
+    /** Asks how the History tab can undo any other change. */
     @JsonTypeName("tab-plan")
-    public record PlanWholeUndo(TabUser user, long change) implements Request<TabPlan> {}
+    public record PlanWholeUndo(TabUser user, long change, boolean announces)
+            implements Request<TabPlan> {}
+
+    /** Says that a user has sent all requests of an announced undo. */
+    @JsonTypeName("tab-undo-end")
+    public record EndUndo(String user) implements Request<Request.Done> {}
 
     /** Asks for the findings of {@code check}. */
     @JsonTypeName("tab-findings")

@@ -44,7 +44,7 @@ public final class SocketTarget implements FuzzTarget {
                         new TabQuery(100, "node1", "ann", "net", 1, 2, 3, false, 9),
                         List.of(new Coverage.Period(1, 2, 3))),
                 new TabRequests.ListBlame(user, 100),
-                new TabRequests.PlanUndo(user, 100, 7, List.of("cores")),
+                new TabRequests.PlanUndo(user, 100, 7, List.of("cores"), false),
                 new TabRequests.ListFindings(user),
                 new Request.MountReadOnly("/mnt/pve", "backup"),
                 new Request.AllowLogin("hash", 4711),

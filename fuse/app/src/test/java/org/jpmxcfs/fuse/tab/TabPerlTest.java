@@ -38,20 +38,25 @@ class TabPerlTest {
     @TempDir private Path directory;
 
     @Test
-    void shouldAddOnlyReadingRoutesAndOnlyToProgramsOfTheApi() {
+    void shouldAddItsRoutesOnlyToProgramsOfTheApi() {
         String routes =
                 """
                 GET /
+                DELETE /announcement
                 GET /changes / Sys.Audit
                 GET /changes/plan / Sys.Audit
+                POST /changes/plan / Sys.Audit
                 GET /findings / Sys.Audit
                 GET /guests/{vmid} /vms/{vmid} VM.Audit
                 GET /guests/{vmid}/blame /vms/{vmid} VM.Audit
                 GET /guests/{vmid}/plan /vms/{vmid} VM.Audit
+                POST /guests/{vmid}/plan /vms/{vmid} VM.Audit
                 GET /guests/{vmid}/undo /vms/{vmid} VM.Audit
+                POST /guests/{vmid}/undo /vms/{vmid} VM.Audit
                 BELOW /jpmxcfs
                 GET /nodes/{node} /nodes/{node} Sys.Audit
                 GET /nodes/{node}/plan /nodes/{node} Sys.Audit
+                POST /nodes/{node}/plan /nodes/{node} Sys.Audit
                 """;
 
         assertEquals(new CommandRun(0, routes, ""), run("/usr/bin/pvedaemon", "routes"));

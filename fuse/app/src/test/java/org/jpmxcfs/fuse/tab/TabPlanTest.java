@@ -11,9 +11,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.history.UndoNote;
 import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests.Call;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +98,26 @@ class TabPlanTest {
         assertTrue(plan.steps().stream().noneMatch(step -> step.back().isEmpty()));
         assertTrue(plan.command().matches("jpmxcfs undo [a-z]{8}"), plan.command());
         assertFalse(plan.undone() || plan.toString().contains("SECRET"), plan::toString);
+    }
+
+    @Test
+    void shouldKeepOneNoteForAUserFromTheAnnouncementToItsEnd() throws IOException {
+        long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
+        HistoryTab tab = history.tab();
+        String path = UndoNote.pathForTab(OWNER.name());
+        TabPlan preview = tab.plan(OWNER, change);
+        assertEquals(Optional.empty(), tab.tree().read(path));
+
+        assertEquals(preview, tab.plan(new TabRequests.PlanWholeUndo(OWNER, change, true)));
+
+        UndoNote note =
+                StatusJson.find(tab.tree().read(path).orElseThrow(), UndoNote.class).orElseThrow();
+        assertEquals(OWNER.name(), note.user());
+        assertEquals(preview.command(), "jpmxcfs undo " + note.undone());
+        assertTrue(note.paths().contains(FIREWALL), note::toString);
+
+        tab.endUndo(new TabRequests.EndUndo(OWNER.name()));
+        assertEquals(Optional.empty(), tab.tree().read(path));
     }
 
     @Test

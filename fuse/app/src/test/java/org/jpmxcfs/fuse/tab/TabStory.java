@@ -54,6 +54,7 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
                 new MountedFiles(tree),
                 () -> true,
                 () -> List.of(NOTE),
+                Optional::empty,
                 Duration.ofMinutes(5));
     }
 

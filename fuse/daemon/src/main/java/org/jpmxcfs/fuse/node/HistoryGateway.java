@@ -159,7 +159,13 @@ final class HistoryGateway implements AutoCloseable {
         socket.relay("run", this::run);
         socket.relay("update-view", line -> relay(line, VIEW_WITHIN));
         for (String name :
-                List.of("tab-changes", "tab-blame", "tab-undo", "tab-plan", "tab-findings")) {
+                List.of(
+                        "tab-changes",
+                        "tab-blame",
+                        "tab-undo",
+                        "tab-plan",
+                        "tab-undo-end",
+                        "tab-findings")) {
             socket.relay(name, line -> supervisor.relay(line, BRIEFLY));
         }
     }
