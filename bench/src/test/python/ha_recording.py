@@ -68,7 +68,9 @@ def main() -> None:
     parser.add_argument("tree", type=Path, help="output of: find /etc/pve -printf '%%y %%s %%P\\n'")
     parser.add_argument("start", type=float, help="seconds since 1970")
     parser.add_argument("seconds", type=float, help="length of the recording")
-    parser.add_argument("traces", type=Path, nargs="+", help="output of strace -f -ttt -y, named node1.crm, .lrm, .tool")
+    parser.add_argument(
+        "traces", type=Path, nargs="+", help="output of strace -f -ttt -y, named node1.crm, .lrm, .tool"
+    )
     options = parser.parse_args()
     print("# milliseconds node process call path [size or target] [error]")
     print("\n".join(setup(options.tree)))
