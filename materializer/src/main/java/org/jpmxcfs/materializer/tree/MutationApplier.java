@@ -1,6 +1,7 @@
 package org.jpmxcfs.materializer.tree;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jpmxcfs.log.model.Entry;
@@ -44,31 +45,32 @@ final class MutationApplier {
     Outcome apply(Entry next) {
         entry = next;
         Mutation mutation = next.mutation();
-        if (mutation instanceof Mutation.Create create) {
-            return add(create.at(), NodeType.FILE);
-        } else if (mutation instanceof Mutation.MakeDirectory made) {
-            return add(made.at(), NodeType.DIRECTORY);
-        } else if (mutation instanceof Mutation.Write write) {
-            return write(write);
-        } else if (mutation instanceof Mutation.Truncate truncate) {
-            return truncate(truncate);
-        } else if (mutation instanceof Mutation.Rename rename) {
-            return rename(rename);
-        } else if (mutation instanceof Mutation.Delete delete) {
-            return delete(delete);
-        } else if (mutation instanceof Mutation.SetMtime set) {
-            return setMtime(set);
-        } else if (mutation instanceof Mutation.Unlock unlock) {
-            return unlock(unlock);
-        } else if (mutation instanceof Mutation.LogMessage message) {
-            pending.logged(views.clusterLog().append(entry, message));
-            return Outcome.done();
-        }
-        boolean isWithoutEffect =
-                mutation instanceof Mutation.TermOpened
-                        || mutation instanceof Mutation.MembersChanged
-                        || mutation instanceof Mutation.VerificationAsked;
-        return isWithoutEffect ? Outcome.done() : transfer((Transfer) mutation);
+        return switch (mutation.kind()) {
+            case CREATE -> add(mutation.at(), NodeType.FILE);
+            case MAKE_DIRECTORY -> add(mutation.at(), NodeType.DIRECTORY);
+            case WRITE -> write((Mutation.Write) mutation);
+            case TRUNCATE -> truncate((Mutation.Truncate) mutation);
+            case RENAME -> rename((Mutation.Rename) mutation);
+            case DELETE -> delete((Mutation.Delete) mutation);
+            case SET_MTIME -> setMtime((Mutation.SetMtime) mutation);
+            case UNLOCK -> unlock((Mutation.Unlock) mutation);
+            case LOG_MESSAGE -> log((Mutation.LogMessage) mutation);
+            case TERM_OPENED, MEMBERS_CHANGED, VERIFICATION_ASKED -> Outcome.done();
+            case TRANSFER_BEGUN -> beginTransfer((Transfer.Begun) mutation);
+            case COMMON_VERSION ->
+                    inTransfer(
+                            open ->
+                                    open.setCommonVersion(
+                                            ((Transfer.CommonVersion) mutation).version()));
+            case ROW -> inTransfer(open -> open.put((Transfer.Row) mutation));
+            case DROPPED -> inTransfer(open -> open.drop(((Transfer.Dropped) mutation).inodes()));
+            case TRANSFER_COMMITTED -> commit((Transfer.Committed) mutation);
+        };
+    }
+
+    private Outcome log(Mutation.LogMessage message) {
+        pending.logged(views.clusterLog().append(entry, message));
+        return Outcome.done();
     }
 
     // --- files and directories -------------------------------------------------------------------
@@ -356,24 +358,23 @@ final class MutationApplier {
 
     // --- transfers: readers see them at their commit, which replaces the whole tree --------------
 
-    private Outcome transfer(Transfer part) {
-        if (part instanceof Transfer.Begun begun) {
-            openTransfer = new OpenTransfer(begun);
-        } else if (openTransfer == null) {
+    private Outcome beginTransfer(Transfer.Begun begun) {
+        openTransfer = new OpenTransfer(begun);
+        return Outcome.done();
+    }
+
+    private Outcome inTransfer(Consumer<OpenTransfer> part) {
+        if (openTransfer == null) {
             return Outcome.refused(Refusal.INVALID);
-        } else if (part instanceof Transfer.CommonVersion common) {
-            openTransfer.setCommonVersion(common.version());
-        } else if (part instanceof Transfer.Row row) {
-            openTransfer.put(row);
-        } else if (part instanceof Transfer.Dropped dropped) {
-            openTransfer.drop(dropped.inodes());
-        } else {
-            return commit((Transfer.Committed) part);
         }
+        part.accept(openTransfer);
         return Outcome.done();
     }
 
     private Outcome commit(Transfer.Committed part) {
+        if (openTransfer == null) {
+            return Outcome.refused(Refusal.INVALID);
+        }
         TransferredTree next = new TransferredTree(nodes, openTransfer);
         openTransfer = null;
         // The digest was removed with a content that it covered.

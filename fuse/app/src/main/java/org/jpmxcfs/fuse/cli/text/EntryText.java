@@ -104,41 +104,56 @@ public final class EntryText {
 
     /** The fields of a mutation; both forms are made from them. */
     private static ObjectNode fields(Mutation mutation) {
-        if (mutation instanceof Mutation.Create create) {
-            return change("create", create);
-        } else if (mutation instanceof Mutation.MakeDirectory made) {
-            return change("mkdir", made);
-        } else if (mutation instanceof Mutation.Write write) {
-            return change("write", write)
-                    .put("offset", write.offset())
-                    .put("bytes", write.data().length);
-        } else if (mutation instanceof Mutation.Truncate truncate) {
-            return change("truncate", truncate).put("bytes", truncate.size());
-        } else if (mutation instanceof Mutation.Rename rename) {
-            return place(place(kind("rename"), "path", rename.from()), "to", rename.to());
-        } else if (mutation instanceof Mutation.Delete delete) {
-            return change("delete", delete);
-        } else if (mutation instanceof Mutation.SetMtime set) {
-            return change("mtime", set).put("mtime", set.mtime());
-        } else if (mutation instanceof Mutation.Unlock unlock) {
-            return change("unlock", unlock);
-        } else if (mutation instanceof Mutation.LogMessage message) {
-            return kind("log")
-                    .put("priority", message.priority())
-                    .put("pid", message.pid())
-                    .put("logNode", Names.toText(message.node()))
-                    .put("user", Names.toText(message.user()))
-                    .put("tag", Names.toText(message.tag()))
-                    .put("text", Names.toText(message.text()));
-        } else if (mutation instanceof Mutation.MembersChanged changed) {
-            ObjectNode object = kind("members");
-            ArrayNode members = object.putArray("members");
-            changed.members().forEach(member -> add(member, members));
-            return object;
-        } else if (mutation instanceof Transfer part) {
-            return fields(part);
-        }
-        return kind(mutation instanceof Mutation.TermOpened ? "term" : "verify");
+        return switch (mutation.kind()) {
+            case CREATE -> change("create", mutation);
+            case MAKE_DIRECTORY -> change("mkdir", mutation);
+            case WRITE -> writeFields((Mutation.Write) mutation);
+            case TRUNCATE ->
+                    change("truncate", mutation)
+                            .put("bytes", ((Mutation.Truncate) mutation).size());
+            case RENAME -> renameFields((Mutation.Rename) mutation);
+            case DELETE -> change("delete", mutation);
+            case SET_MTIME ->
+                    change("mtime", mutation).put("mtime", ((Mutation.SetMtime) mutation).mtime());
+            case UNLOCK -> change("unlock", mutation);
+            case LOG_MESSAGE -> logFields((Mutation.LogMessage) mutation);
+            case TERM_OPENED -> kind("term");
+            case MEMBERS_CHANGED -> memberFields((Mutation.MembersChanged) mutation);
+            case VERIFICATION_ASKED -> kind("verify");
+            case TRANSFER_BEGUN -> transferFields((Transfer.Begun) mutation);
+            case COMMON_VERSION ->
+                    kind("parted").put("version", ((Transfer.CommonVersion) mutation).version());
+            case ROW -> rowFields((Transfer.Row) mutation);
+            case DROPPED -> kind("drop").put("rows", ((Transfer.Dropped) mutation).inodes().length);
+            case TRANSFER_COMMITTED -> kind("takeover");
+        };
+    }
+
+    private static ObjectNode writeFields(Mutation.Write write) {
+        return change("write", write)
+                .put("offset", write.offset())
+                .put("bytes", write.data().length);
+    }
+
+    private static ObjectNode renameFields(Mutation.Rename rename) {
+        return place(place(kind("rename"), "path", rename.from()), "to", rename.to());
+    }
+
+    private static ObjectNode logFields(Mutation.LogMessage message) {
+        return kind("log")
+                .put("priority", message.priority())
+                .put("pid", message.pid())
+                .put("logNode", Names.toText(message.node()))
+                .put("user", Names.toText(message.user()))
+                .put("tag", Names.toText(message.tag()))
+                .put("text", Names.toText(message.text()));
+    }
+
+    private static ObjectNode memberFields(Mutation.MembersChanged changed) {
+        ObjectNode object = kind("members");
+        ArrayNode members = object.putArray("members");
+        changed.members().forEach(member -> add(member, members));
+        return object;
     }
 
     private static void add(Member member, ArrayNode members) {
@@ -154,29 +169,24 @@ public final class EntryText {
         }
     }
 
-    private static ObjectNode fields(Transfer part) {
-        if (part instanceof Transfer.Begun begun) {
-            return kind("transfer")
-                    .put("source", begun.source().name().toLowerCase(Locale.ROOT))
-                    .put("sourceNode", Integer.toUnsignedLong(begun.node()))
-                    .put("version", begun.version())
-                    .put("reason", Names.toText(begun.reason()));
-        } else if (part instanceof Transfer.CommonVersion common) {
-            return kind("parted").put("version", common.version());
-        } else if (part instanceof Transfer.Row row) {
-            return kind("row")
-                    .put("inode", row.inode())
-                    .put("parent", row.parent())
-                    .put("version", row.version())
-                    .put("writer", Integer.toUnsignedLong(row.writer()))
-                    .put("mtime", row.mtime())
-                    .put("directory", row.directory())
-                    .put("name", Names.toText(row.name()))
-                    .put("bytes", row.data().length);
-        }
-        return part instanceof Transfer.Dropped dropped
-                ? kind("drop").put("rows", dropped.inodes().length)
-                : kind("takeover");
+    private static ObjectNode transferFields(Transfer.Begun begun) {
+        return kind("transfer")
+                .put("source", begun.source().name().toLowerCase(Locale.ROOT))
+                .put("sourceNode", Integer.toUnsignedLong(begun.node()))
+                .put("version", begun.version())
+                .put("reason", Names.toText(begun.reason()));
+    }
+
+    private static ObjectNode rowFields(Transfer.Row row) {
+        return kind("row")
+                .put("inode", row.inode())
+                .put("parent", row.parent())
+                .put("version", row.version())
+                .put("writer", Integer.toUnsignedLong(row.writer()))
+                .put("mtime", row.mtime())
+                .put("directory", row.directory())
+                .put("name", Names.toText(row.name()))
+                .put("bytes", row.data().length);
     }
 
     private static ObjectNode kind(String kind) {
