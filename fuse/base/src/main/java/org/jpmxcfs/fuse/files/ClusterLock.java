@@ -6,6 +6,11 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -29,7 +34,10 @@ public final class ClusterLock {
                     "(firewall/(cluster|(?<guest>\\d+))|nodes/(?<node>[\\w-]+)/host|sdn/firewall/(?<vnet>\\w+))\\.fw");
     private static final Pattern LOCKED_FILES =
             Pattern.compile(
-                    "((ha|sdn|mapping|virtual-guest|priv(/acme)?)/)?[\\w-]+\\.(cfg|conf|cron)|sdn/[\\w-]+\\.json");
+                    "((ha|sdn|mapping|virtual-guest|priv(/acme)?)/)?[\\w-]+\\.(cfg|conf|cron)|sdn/([\\w-]+\\.json|\\.running-config)");
+
+    /** Each node that joins adds to these, and several may join at once. */
+    private static final Set<String> SSH_FILES = Set.of("priv/authorized_keys", "priv/known_hosts");
 
     private final SharedFiles files;
     private final String subject;
@@ -70,9 +78,33 @@ public final class ClusterLock {
         return new ClusterLock(files, path, nameFor(path), pauseNanos, System::nanoTime);
     }
 
-    /** Whether Proxmox's tools change this file under a lock of the whole cluster. */
-    public static boolean isUsedFor(String path) {
-        return LOCKED_FILES.matcher(path).matches() || FIREWALL.matcher(path).matches();
+    /**
+     * Does some work under the locks that Proxmox's tools take to change these files. Most files
+     * have none. Neither has a tree without {@code priv/lock}, where no such tool has ever run.
+     */
+    public static <T> T holdFor(SharedFiles files, List<String> paths, Work<T> work)
+            throws IOException {
+        SortedMap<String, String> pathsByLock = new TreeMap<>(); // one order for all writers
+        for (String path : paths) {
+            if (isUsedFor(path) && files.kind(TreePaths.LOCKS) == SharedFiles.Kind.DIRECTORY) {
+                pathsByLock.put(nameFor(path), path);
+            }
+        }
+        return holdEach(files, pathsByLock.values().iterator(), work);
+    }
+
+    private static <T> T holdEach(SharedFiles files, Iterator<String> paths, Work<T> work)
+            throws IOException {
+        return paths.hasNext()
+                ? ofFile(files, paths.next(), LockSupport::parkNanos)
+                        .hold(locked -> holdEach(locked, paths, work))
+                : work.run(files);
+    }
+
+    private static boolean isUsedFor(String path) {
+        return LOCKED_FILES.matcher(path).matches()
+                || FIREWALL.matcher(path).matches()
+                || SSH_FILES.contains(path);
     }
 
     /** The name of the lock of a file. Several files may share one. */

@@ -71,6 +71,20 @@ class ClusterLockTest {
     }
 
     @Test
+    void shouldTakeEachLockOfSomeFilesOnceAndNoneWhereProxmoxHasNeverRun() throws IOException {
+        List<String> paths = List.of("ha/rules.cfg", "notes", "firewall/7.fw", "ha/resources.cfg");
+        assertEquals(
+                SharedFiles.Kind.NOTHING,
+                ClusterLock.holdFor(files, paths, locked -> locked.kind("priv/lock")));
+        files.makeDirectoriesAbove(PATH);
+
+        List<String> held = ClusterLock.holdFor(files, paths, locked -> locked.list("priv/lock"));
+
+        assertEquals(List.of("domain-ha", "firewall-vm-7"), held.stream().sorted().toList());
+        assertEquals(List.of(), files.list("priv/lock"));
+    }
+
+    @Test
     void shouldWriteNothingOnceAnotherProgramHasTheLock() throws IOException {
         // when
         UserException refusal =

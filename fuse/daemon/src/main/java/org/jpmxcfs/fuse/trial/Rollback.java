@@ -2,12 +2,11 @@ package org.jpmxcfs.fuse.trial;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.files.ClusterLock;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles.Kind;
-import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.ConfigVersion;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -20,7 +19,7 @@ record Rollback(SharedFiles files) {
     /** Deletes a file that did not exist when the trial began. */
     void deleteFile(String path) throws IOException {
         if (files.kind(path) == Kind.FILE) {
-            underLockOf(path, locked -> locked.delete(path));
+            ClusterLock.holdFor(files, List.of(path), locked -> locked.delete(path));
         }
     }
 
@@ -42,7 +41,7 @@ record Rollback(SharedFiles files) {
             }
         }
         files.makeDirectoriesAbove(path);
-        underLockOf(path, locked -> write(locked, path, saved));
+        ClusterLock.holdFor(files, List.of(path), locked -> write(locked, path, saved));
     }
 
     /** Returns whether the file had to be written. */
@@ -62,14 +61,5 @@ record Rollback(SharedFiles files) {
                     "it was written, and changed again at once; 'jpmxcfs history' shows by whom");
         }
         return true;
-    }
-
-    private void underLockOf(String path, ClusterLock.Work<Boolean> work) throws IOException {
-        // Without this directory no tool of Proxmox has ever run here.
-        if (ClusterLock.isUsedFor(path) && files.kind(TreePaths.LOCKS) == Kind.DIRECTORY) {
-            ClusterLock.ofFile(files, path, LockSupport::parkNanos).hold(work);
-        } else {
-            work.run(files);
-        }
     }
 }

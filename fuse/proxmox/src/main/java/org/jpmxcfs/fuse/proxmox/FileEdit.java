@@ -5,7 +5,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.ClusterLock;
 import org.jpmxcfs.fuse.files.Printable;
@@ -13,7 +12,6 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles.Kind;
 import org.jpmxcfs.fuse.machine.KeptFiles;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
  * A change of one file of the tree, or its removal. The new content follows from what the file
@@ -79,13 +77,12 @@ public record FileEdit(String path, List<String> lines, Merge merge) {
     /**
      * Changes the file at one instant, if that is still needed.
      *
-     * @param isShared whether others may change the tree meanwhile: a file of the whole cluster is
-     *     then locked
+     * @param isShared whether others may change the tree meanwhile: it then takes the lock that
+     *     Proxmox takes for the file
      */
     public void carryOut(SharedFiles files, boolean isShared) throws IOException {
-        boolean isOfCluster = References.files().contains(path) || path.equals(CorosyncConf.PATH);
-        if (isShared && isOfCluster) {
-            ClusterLock.ofFile(files, path, LockSupport::parkNanos).hold(this::write);
+        if (isShared) {
+            ClusterLock.holdFor(files, List.of(path), this::write);
         } else {
             write(files);
         }

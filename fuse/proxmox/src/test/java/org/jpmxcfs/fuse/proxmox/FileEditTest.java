@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class FileEditTest {
     @TempDir Path tree;
@@ -68,18 +69,28 @@ class FileEditTest {
     @CsvSource({
         "storage.cfg, true, true",
         "corosync.conf, true, true",
+        "firewall/cluster.fw, true, true",
+        "firewall/100.fw, true, true",
+        "nodes/pve1/host.fw, true, true",
         "storage.cfg, false, false",
         "notes.txt, true, false",
     })
     void shouldHoldTheLockOfAFileOfTheClusterOnlyIfOthersMayWrite(
             String path, boolean isShared, boolean isLocked) throws IOException {
-        Path lock = tree.resolve(TreePaths.LOCKS).resolve(ClusterLock.nameFor(path));
+        Path locks = Files.createDirectories(tree.resolve(TreePaths.LOCKS));
+        Path lock = locks.resolve(ClusterLock.nameFor(path));
 
         FileEdit.of(path, "", present -> Names.toBytes("locked: " + Files.exists(lock)))
                 .carryOut(files, isShared);
 
         assertEquals("locked: " + isLocked, Files.readString(tree.resolve(path)));
         assertFalse(Files.exists(lock));
+    }
+
+    @ParameterizedTest
+    @MethodSource("org.jpmxcfs.fuse.proxmox.References#files")
+    void shouldLockEachFileThatHasReferences(String path) throws IOException {
+        shouldHoldTheLockOfAFileOfTheClusterOnlyIfOthersMayWrite(path, true, true);
     }
 
     private static FileEdit writing(String path, String text) {

@@ -4,14 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jpmxcfs.fuse.files.ClusterLock;
 import org.jpmxcfs.fuse.files.Printable;
@@ -25,7 +21,6 @@ import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
-import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.RefusedException;
@@ -216,31 +211,12 @@ final class PlanWriter {
     }
 
     private void underLocks(List<Action> actions, ClusterLock.Work<Void> work) throws IOException {
-        underLocks(lockedPaths(actions).iterator(), target.files(), work);
-    }
-
-    /** One path for each lock that is needed, in one order for all writers. */
-    private List<String> lockedPaths(List<Action> actions) throws IOException {
-        SortedMap<String, String> byLock = new TreeMap<>();
-        // Without this directory no tool of Proxmox has ever run here.
-        if (target.files().kind(TreePaths.LOCKS) == SharedFiles.Kind.DIRECTORY) {
-            for (Action action : actions) {
-                if (action.kind() != Kind.MAKE_DIRECTORY && ClusterLock.isUsedFor(action.path())) {
-                    byLock.put(ClusterLock.nameFor(action.path()), action.path());
-                }
-            }
-        }
-        return List.copyOf(byLock.values());
-    }
-
-    private static Void underLocks(
-            Iterator<String> paths, SharedFiles files, ClusterLock.Work<Void> work)
-            throws IOException {
-        if (!paths.hasNext()) {
-            return work.run(files);
-        }
-        return ClusterLock.ofFile(files, paths.next(), LockSupport::parkNanos)
-                .hold(locked -> underLocks(paths, locked, work));
+        List<String> paths =
+                actions.stream()
+                        .filter(action -> action.kind() != Kind.MAKE_DIRECTORY)
+                        .map(Action::path)
+                        .toList();
+        ClusterLock.holdFor(target.files(), paths, work);
     }
 
     private static void requireAsPlanned(SharedFiles files, Action action) throws IOException {
