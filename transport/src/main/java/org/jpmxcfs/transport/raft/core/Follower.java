@@ -48,7 +48,9 @@ final class Follower {
         }
         termState.enterIfNewer(term, step);
         termState.follow(from, step);
-        contact.heardLeader(committed);
+        // Until it commits an entry of its own term, a leader can know less than an earlier one.
+        boolean isOutdated = committed < heardCommitted && log.termAt(committed) != term;
+        contact.heardLeader(isOutdated ? heardCommitted : committed);
         return true;
     }
 

@@ -4,6 +4,7 @@ import static org.jpmxcfs.transport.raft.core.CommitNoticeTest.members;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.SELF_INCARNATION;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.changed;
 import static org.jpmxcfs.transport.raft.core.DrivenReplica.entry;
+import static org.jpmxcfs.transport.raft.core.DrivenReplica.voter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -38,6 +39,25 @@ class FollowerTest {
                         3, false, prevIndex, hint, hintTerm, SELF_INCARNATION, false, 0),
                 reply());
         assertEquals(List.of(1L, 1L, 2L, 2L), node.storedTerms());
+    }
+
+    @Test
+    void shouldGetNoQuorumFromANewLeaderThatKnowsLessThanItWasToldBefore() {
+        // given
+        DrivenReplica behind = new DrivenReplica(List.of(voter(1), voter(2), voter(3)));
+        long echo = DrivenReplica.SELF_INCARNATION;
+        behind.receive(2, new Message.Append(1, 0, 0, 1, 1, echo, 1, List.of(entry(1, 1))));
+        assertTrue(behind.replica.isQuorate());
+        behind.receive(2, new Message.Heartbeat(1, 2, 2, echo));
+        behind.pass(RaftSettings.RECEIPT_NANOS_MAX);
+
+        // when
+        behind.receive(3, new Message.Heartbeat(2, 1, 3, echo));
+
+        // then
+        assertFalse(behind.replica.isQuorate());
+        behind.receive(3, new Message.Append(2, 1, 1, 1, 3, echo, 0, List.of(entry(2, 1))));
+        assertTrue(behind.replica.isQuorate());
     }
 
     @Test
