@@ -6,7 +6,6 @@ use strict;
 
 my $SOCKETS = '/run/jpmxcfs';
 my $SECONDS_MAX = 2;    # a little more than the daemon gives a command
-my $TRIES_MAX = 10;     # while the history process starts
 
 # Constants of Linux. The module Socket would take three times as long to load as Perl to start.
 my ($AF_UNIX, $SOCK_STREAM, $TIOCGWINSZ) = (1, 1, 0x5413);
@@ -14,6 +13,9 @@ my ($AF_UNIX, $SOCK_STREAM, $TIOCGWINSZ) = (1, 1, 0x5413);
 my ($launcher, $build, @words) = @ARGV;
 my $directory = readlink('/proc/self/cwd') // '/';
 my $prober;             # the process that asks the mount
+
+# Tries while the history process starts. On a disk that hangs it never does, which health has to report in time.
+my $TRIES_MAX = $words[0] eq 'health' ? 2 : 10;
 
 # The sockets of all daemons by their mount points, named as DaemonSockets does.
 sub sockets {

@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +28,30 @@ public final class RunningProcess {
     /** Whether any of its threads is on a processor, waits for one, or waits for a disk. */
     public static boolean isBusy(long pid) {
         return hasThread(pid, state -> state == 'R' || state == 'D');
+    }
+
+    /**
+     * Its threads that wait uninterruptibly, as for a disk. Each is named with the number of its
+     * waits so far, so a name that is still there later stands for one and the same wait.
+     */
+    public static Set<String> blockedThreads(long pid) {
+        try (Stream<Path> threads = Files.list(PROCESSES.resolve(pid + "/task"))) {
+            return threads.filter(thread -> isIn(thread, state -> state == 'D'))
+                    .flatMap(thread -> waitCountOf(thread).map(count -> thread + " " + count))
+                    .collect(Collectors.toSet());
+        } catch (IOException | UncheckedIOException gone) {
+            return Set.of();
+        }
+    }
+
+    private static Stream<String> waitCountOf(Path thread) {
+        try {
+            return Files.readAllLines(thread.resolve("status"), StandardCharsets.ISO_8859_1)
+                    .stream()
+                    .filter(line -> line.startsWith("voluntary_ctxt_switches"));
+        } catch (IOException gone) {
+            return Stream.empty();
+        }
     }
 
     private static boolean hasThread(long pid, IntPredicate state) {

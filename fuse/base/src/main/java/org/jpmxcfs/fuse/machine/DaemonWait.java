@@ -5,11 +5,15 @@ import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.transport.ipc.RunningProcess;
@@ -29,6 +33,9 @@ public final class DaemonWait {
 
     /** A daemon is hung if it was busy in fewer than half of so many samples. */
     private static final int SAMPLE_COUNT = 10;
+
+    /** A thread that stays in one uninterruptible wait for so long is blocked. */
+    private static final Duration BLOCKED_AFTER = Duration.ofSeconds(2);
 
     private DaemonWait() {}
 
@@ -54,6 +61,24 @@ public final class DaemonWait {
         }
     }
 
+    /** The daemon has not answered, and the kernel holds up one of its threads. */
+    public static final class BlockedException extends SocketTimeoutException {
+        private static final long serialVersionUID = 1L;
+
+        private BlockedException(long pid) {
+            super(
+                    "does not answer, and process %d is blocked in the kernel: most likely the disk of the data directory hangs or is frozen; do not kill it, and see 'dmesg'"
+                            .formatted(pid));
+        }
+    }
+
+    /** Returns once there is an answer, or throws why the wait for it ends. */
+    @FunctionalInterface
+    private interface Wait {
+        void until(FutureTask<?> answer)
+                throws SocketTimeoutException, InterruptedException, ExecutionException;
+    }
+
     /** A call that only the daemon's answer ends. */
     @FunctionalInterface
     public interface Call<T> {
@@ -74,12 +99,24 @@ public final class DaemonWait {
 
     static <T> T call(Path socket, Duration usual, Duration extension, Call<T> call)
             throws IOException {
+        return call(call, answer -> awaitWhileBusy(answer, socket, usual, extension));
+    }
+
+    /**
+     * Makes a call for monitoring, which must not wait for a disk as other calls do. The call has
+     * to have its own limit.
+     *
+     * @throws BlockedException if the daemon, or a process that it has started, is blocked
+     */
+    public static <T> T callUnlessBlocked(Path socket, Call<T> call) throws IOException {
+        return call(call, answer -> awaitUnlessBlocked(answer, socket));
+    }
+
+    private static <T> T call(Call<T> call, Wait wait) throws IOException {
         FutureTask<T> answer = new FutureTask<>(call::run);
         DaemonThreads.create("daemon-call", answer).start();
         try {
-            if (!awaitDone(answer, usual)) {
-                awaitWhileBusy(answer, socket, usual, extension);
-            }
+            wait.until(answer);
             return answer.get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RuntimeException unchecked) {
@@ -97,6 +134,9 @@ public final class DaemonWait {
     private static void awaitWhileBusy(
             FutureTask<?> answer, Path socket, Duration usual, Duration extension)
             throws SocketTimeoutException, InterruptedException, ExecutionException {
+        if (awaitDone(answer, usual)) {
+            return;
+        }
         long startNanos = System.nanoTime();
         OptionalInt pid = Libc.listenerOf(socket);
         do {
@@ -115,6 +155,31 @@ public final class DaemonWait {
             }
         } while (System.nanoTime() - startNanos < extension.toNanos());
         throw new SlowException(pid.getAsInt(), usual.plus(extension));
+    }
+
+    private static void awaitUnlessBlocked(FutureTask<?> answer, Path socket)
+            throws BlockedException, InterruptedException, ExecutionException {
+        if (awaitDone(answer, SAMPLE_PERIOD.multipliedBy(SAMPLE_COUNT / 2))) {
+            return;
+        }
+        Optional<ProcessHandle> daemon =
+                Libc.listenerOf(socket).stream()
+                        .mapToObj(ProcessHandle::of)
+                        .flatMap(Optional::stream)
+                        .findFirst();
+        Map<String, Long> sinceNanos = new HashMap<>(); // by blocked thread
+        while (daemon.isPresent() && !awaitDone(answer, SAMPLE_PERIOD.multipliedBy(2))) {
+            for (ProcessHandle process :
+                    Stream.concat(daemon.stream(), daemon.get().children()).toList()) {
+                for (String thread : RunningProcess.blockedThreads(process.pid())) {
+                    long nowNanos = System.nanoTime();
+                    sinceNanos.putIfAbsent(thread, nowNanos);
+                    if (nowNanos - sinceNanos.get(thread) >= BLOCKED_AFTER.toNanos()) {
+                        throw new BlockedException(process.pid());
+                    }
+                }
+            }
+        }
     }
 
     private static boolean awaitDone(FutureTask<?> answer, Duration limit)

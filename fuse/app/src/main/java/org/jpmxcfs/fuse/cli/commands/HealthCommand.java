@@ -51,23 +51,27 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
     }
 
     private Health health() {
+        Path point = mountPoint.orOfNode();
         try {
-            LiveMount mount = LiveMount.at(mountPoint.orOfNode());
-            activity = mount.activity();
-            if (mount.takesRequests()) {
-                return mount.ask(new Request.CheckHealth());
-            }
-            // Another user than root sees less, but needs an answer, too.
-            boolean isOfSystem = mount.point().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
-            return HealthCheck.of(
-                    mount.status(),
-                    isOfSystem,
-                    new MountedFiles(mount.point()),
-                    findings(mount.point()));
+            return LiveMount.unlessBlocked(point, () -> healthOf(LiveMount.at(point)));
         } catch (UserException failed) {
             Level level = LiveMount.isDenied(failed) ? Level.UNKNOWN : Level.CRITICAL;
             return HealthCheck.withoutDaemon(level, failed.getMessage(), dataDir.directory());
         }
+    }
+
+    private Health healthOf(LiveMount mount) throws UserException {
+        activity = mount.activity();
+        if (mount.takesRequests()) {
+            return mount.ask(new Request.CheckHealth());
+        }
+        // Another user than root sees less, but needs an answer, too.
+        boolean isOfSystem = mount.point().equals(NodeConfig.Mount.POINT_OF_SYSTEM);
+        return HealthCheck.of(
+                mount.status(),
+                isOfSystem,
+                new MountedFiles(mount.point()),
+                findings(mount.point()));
     }
 
     private static long findings(Path mountPoint) {

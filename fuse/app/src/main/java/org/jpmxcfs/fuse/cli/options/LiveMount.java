@@ -190,6 +190,18 @@ public record LiveMount(Path point, NodeStatus status) {
         }
     }
 
+    /** Makes calls to the daemon at a mount point, but does not wait for a disk that hangs. */
+    public static <T> T unlessBlocked(Path point, DaemonWait.Call<T> calls) throws UserException {
+        try {
+            // The client of a hosted command has its own limit.
+            return HostedRun.current().isPresent()
+                    ? calls.run()
+                    : DaemonWait.callUnlessBlocked(DaemonSockets.of(point), calls);
+        } catch (IOException failed) {
+            throw failure(point, failed);
+        }
+    }
+
     private static NodeStatus statusAt(Path point) throws IOException {
         Optional<HostedRun> hosted = HostedRun.current();
         if (hosted.isPresent()) {
@@ -243,7 +255,8 @@ public record LiveMount(Path point, NodeStatus status) {
                 point.equals(NodeConfig.Mount.POINT_OF_SYSTEM)
                         && DataDirLock.isTakenByPmxcfs(DataDirectory.OF_SYSTEM);
         String daemon = point + (isObserver ? ": the observer " : ": its daemon ");
-        if (late instanceof DaemonWait.SlowException) {
+        if (late instanceof DaemonWait.SlowException
+                || late instanceof DaemonWait.BlockedException) {
             return new UserException(daemon + late.getMessage(), late);
         }
         String finding =
