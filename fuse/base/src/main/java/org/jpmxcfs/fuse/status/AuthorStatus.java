@@ -38,6 +38,11 @@ public record AuthorStatus(List<Source> nodes, String trouble) {
     /** Another node, by its name. */
     public record Source(String node, State state) {}
 
+    /** Whether another node has shown no sign of an observer, or of a daemon of jpmxcfs. */
+    public boolean hasNeverReported(String node) {
+        return nodes.contains(new Source(node, State.NONE));
+    }
+
     /** Why users are missing: a sentence for each reason, with the nodes that it applies to. */
     public List<String> remarks() {
         if (!trouble.isEmpty()) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jpmxcfs.fuse.backup.BackupRecord;
 import org.jpmxcfs.fuse.status.AuthorStatus;
@@ -104,7 +105,7 @@ public final class HealthReport {
             add(Level.WARNING, "the database lags by %d s".formatted(seconds));
         }
         if (status.order().cluster() instanceof CorosyncStatus corosync) {
-            addOverwritten(corosync);
+            addOverwritten(corosync, status.order().authors());
         }
         if (status.order().cluster() instanceof RaftStatus raft) {
             addLastDay(raft);
@@ -143,16 +144,19 @@ public final class HealthReport {
         }
     }
 
-    private void addOverwritten(CorosyncStatus cluster) {
-        cluster.overwrittenChanges()
-                .forEach(
-                        (node, count) ->
-                                add(
-                                        Level.WARNING,
-                                        "a merge has removed %s of %s: see 'jpmxcfs history --superseded' there"
-                                                .formatted(
-                                                        Plural.of(count.longValue(), "change"),
-                                                        node)));
+    /** Only the journal of the node that has made the changes can have them. */
+    private void addOverwritten(CorosyncStatus cluster, AuthorStatus authors) {
+        for (Map.Entry<String, Long> removed : cluster.overwrittenChanges().entrySet()) {
+            String node = removed.getKey();
+            String advice =
+                    authors != null && authors.hasNeverReported(node)
+                            ? "no observer is known there, so they may have to be made again"
+                            : "see 'jpmxcfs history --superseded' there";
+            add(
+                    Level.WARNING,
+                    "a merge has removed %s of %s: %s"
+                            .formatted(Plural.of(removed.getValue(), "change"), node, advice));
+        }
     }
 
     private void addMember(OrderStatus.Member member, long nowSeconds) {

@@ -278,6 +278,19 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldNotAdviseTheHistoryOfANodeThatHasNone() throws Exception {
+        add(
+                "{'quorate':true,'cluster':{'engine':'corosync','quorate':true,"
+                        + "'overwrittenChanges':{'node3':5}},"
+                        + "'authors':{'nodes':[{'node':'node3','state':'none'}],'trouble':''}}");
+
+        assertEquals(
+                "a merge has removed 5 changes of node3: no observer is known there, so they may"
+                        + " have to be made again",
+                report.findings().get(0).text());
+    }
+
+    @Test
     void shouldWarnOfAWitnessThatAnswersAndTakesNoChanges() throws Exception {
         add(
                 "{'quorate':true,'members':[{'name':'node3','kind':'witness','online':false,"
