@@ -92,6 +92,26 @@ class GroupSyncTest {
     }
 
     @Test
+    void shouldDelayNothingIfTheWindowIsNoLongerThanABatch() throws Exception {
+        try (ChronicleJournal journal = open(20, 20)) {
+            // given
+            AtomicLong askedCount = new AtomicLong();
+            journal.setSyncRule(
+                    (syncedIndex, lastIndex) -> {
+                        askedCount.incrementAndGet();
+                        return SyncDelay.KERNEL;
+                    });
+
+            // when
+            Samples.append(journal, 1);
+
+            // then
+            Samples.await(() -> journal.syncedIndex() == 1);
+            assertEquals(0, askedCount.get());
+        }
+    }
+
+    @Test
     void shouldNotDelayMoreThanAMebibyte() throws Exception {
         try (ChronicleJournal journal = open(10, 60_000)) {
             // given

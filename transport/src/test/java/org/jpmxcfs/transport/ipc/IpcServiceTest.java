@@ -10,6 +10,7 @@ import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.Client.Access;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,15 @@ class IpcServiceTest {
         assertArrayEquals(value, service.answer(READER, Messages.getStatus("n1", "ceph")).data());
         assertRefused(IpcErrno.ENOENT, ROOT, Messages.getStatus("n2", "ceph"));
         assertRefused(IpcErrno.ENOENT, ROOT, Messages.getStatus("", "other"));
+    }
+
+    @Test
+    void shouldCatchUpBeforeItReadsAFileButNotForTheMembers() {
+        view.with("file", "old").catchesUpBy(() -> view.with("file", "new"));
+        assertEquals("new", text(service.answer(READER, Messages.readConfig("file"))));
+
+        view.catchesUpBy(Assertions::fail);
+        assertEquals("members", text(service.answer(READER, Messages.message(2))));
     }
 
     @Test

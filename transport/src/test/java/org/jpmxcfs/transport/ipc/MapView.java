@@ -14,7 +14,18 @@ public final class MapView implements ClusterView {
     private final Map<String, byte[]> files = new ConcurrentSkipListMap<>();
     private final Map<String, Long> changes = new ConcurrentSkipListMap<>();
     private long lastChange;
+    private volatile Runnable catchUp = () -> {};
     private volatile Callable<Void> beforeGuestConfig = () -> null;
+
+    /** This node is behind: it does this when a reader waits for it. */
+    void catchesUpBy(Runnable change) {
+        catchUp = change;
+    }
+
+    @Override
+    public void awaitCurrent() {
+        catchUp.run();
+    }
 
     /** Adds a file. */
     public MapView with(String path, String content) {

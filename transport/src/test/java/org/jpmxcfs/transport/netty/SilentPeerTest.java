@@ -103,6 +103,20 @@ class SilentPeerTest {
     }
 
     @Test
+    void shouldTestAnIdleConnectionAndCloseItWithoutAnAnswer() throws IOException {
+        try (SSLServerSocket server = RawTls.listen(silent);
+                TestNode one = new TestNode(cluster.identity(1))) {
+            one.connect(memberAt(server.getLocalPort()));
+            RawLink idle = RawLink.welcomed(server, cluster.id);
+            idle.write(new Frame.Pong(assertInstanceOf(Frame.Ping.class, idle.read()).nanos()));
+
+            assertInstanceOf(Frame.Ping.class, idle.read());
+
+            idle.awaitEnd();
+        }
+    }
+
+    @Test
     void shouldCloseAnAcceptedConnectionThatFallsSilent() throws IOException {
         try (TestNode one = impatient(SHORT_MILLIS);
                 RawLink link = RawTls.dial(one.port(), silent)) {

@@ -145,6 +145,7 @@ class PowerCutIT {
 
         // then
         assertEquals("Input/output error", refusal.getReason());
+        assertEquals("stored", Files.readString(daemon.mount("before")));
         assertTrue(daemon.foregroundErr().contains("check the disk"), daemon::foregroundErr);
     }
 

@@ -64,7 +64,7 @@ public class TreeOperations {
     private final Map<Long, String> computedNames = new HashMap<>(); // by inode
     private final int ownerGid;
     private final ChmodPolicy chmodPolicy;
-    private final WaitingWrites waitingWrites = new WaitingWrites();
+    private final WaitingWrites waitingWrites = new WaitingWrites(WaitingWrites.WAIT_MAX);
     private volatile Runnable beforeWait = () -> {};
 
     /**

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.mount.ops;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -22,9 +23,11 @@ public final class WaitingWrites {
     static final int ADMITTED_BYTES_MAX = 4 << 20;
 
     /** The kernel ends a mount in which a request has had no answer for 10 minutes. */
-    private static final long WAIT_MINUTES_MAX = 5;
+    static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
     private record Waiter(int bytes, long number, CompletableFuture<Boolean> isAdmitted) {}
+
+    private final Duration waitMax;
 
     // Guarded by this.
     private final Queue<Waiter> waiters =
@@ -32,6 +35,10 @@ public final class WaitingWrites {
                     Comparator.comparingInt(Waiter::bytes).thenComparingLong(Waiter::number));
     private long lastNumber;
     private int admittedBytes;
+
+    WaitingWrites(Duration waitMax) {
+        this.waitMax = waitMax;
+    }
 
     /** Returns the result of {@code write}, or {@code -EBUSY} without running it. */
     int run(int bytes, Runnable beforeWait, IntSupplier write) {
@@ -41,7 +48,7 @@ public final class WaitingWrites {
         Waiter waiter = enqueue(bytes);
         if (!waiter.isAdmitted.isDone()) {
             beforeWait.run();
-            waiter.isAdmitted.completeOnTimeout(false, WAIT_MINUTES_MAX, TimeUnit.MINUTES);
+            waiter.isAdmitted.completeOnTimeout(false, waitMax.toNanos(), TimeUnit.NANOSECONDS);
         }
         boolean isAdmitted = waiter.isAdmitted.join();
         try {

@@ -432,7 +432,10 @@ class KernelMountTest {
             // when, then
             assertEquals(-Errnos.ENFILE, kernel.open(file));
             kernel.actAs(0);
-            assertNotEquals(-Errnos.ENFILE, kernel.open(file));
+            for (int i = 0; i < FileRequests.OPEN_COUNT_MAX; i++) {
+                assertNotEquals(-Errnos.ENFILE, kernel.open(file));
+            }
+            assertEquals(-Errnos.ENFILE, kernel.open(file));
         }
     }
 }

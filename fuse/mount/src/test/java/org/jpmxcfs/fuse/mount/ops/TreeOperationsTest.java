@@ -166,6 +166,15 @@ class TreeOperationsTest {
     }
 
     @Test
+    void shouldGiveUpAnAppendThatTheLeaderKeepsRefusing() {
+        order.instead = new Mutation.SetMtime(Location.of(""), 1);
+
+        assertEquals(-Errnos.EBUSY, append("!"));
+
+        assertEquals("hello", fileText());
+    }
+
+    @Test
     void shouldAppendAfterChangesThatThisNodeLackedIfTheLeaderIsOlder() {
         // given: a leader that orders the request as it is, after that of another node
         order.decisions.add(

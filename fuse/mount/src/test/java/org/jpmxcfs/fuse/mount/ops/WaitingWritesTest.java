@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.mount.ops;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ class WaitingWritesTest {
     private static final int LARGE = 1 << 20;
     private static final int ADMITTED = WaitingWrites.ADMITTED_BYTES_MAX / LARGE;
 
-    private final WaitingWrites writes = new WaitingWrites();
+    private final WaitingWrites writes = new WaitingWrites(WaitingWrites.WAIT_MAX);
     private final Semaphore engine = new Semaphore(0); // a permit ends a write
     private final Semaphore arrivals = new Semaphore(0); // in the queue, or in the engine
     private final List<Integer> begun = new CopyOnWriteArrayList<>(); // their sizes
@@ -85,6 +86,20 @@ class WaitingWritesTest {
 
         results.forEach(result -> assertEquals(-Errnos.EBUSY, result.join()));
         assertEquals(List.of(), begun);
+    }
+
+    @Test
+    void shouldRefuseAWriteThatHasWaitedTooLong() {
+        WaitingWrites impatient = new WaitingWrites(Duration.ofMillis(1));
+
+        int result =
+                impatient.run(
+                        WaitingWrites.ADMITTED_BYTES_MAX,
+                        Assertions::fail,
+                        () -> impatient.run(LARGE, () -> {}, Assertions::fail));
+
+        assertEquals(-Errnos.EBUSY, result);
+        assertEquals(LARGE, impatient.run(LARGE, Assertions::fail, () -> LARGE));
     }
 
     @Test

@@ -124,6 +124,15 @@ public final class Lan implements AutoCloseable {
             return filter("ip saddr %s drop".formatted(other.address()));
         }
 
+        /**
+         * Drops the larger packets that come from another host, until {@code lose(0)}.
+         *
+         * @return whether this machine can do that
+         */
+        public boolean ignoreAbove(int bytes, Host other) {
+            return filter("ip saddr %s meta length > %d drop".formatted(other.address(), bytes));
+        }
+
         /** Queues what the host sends beyond this rate, until {@link #unlimitRate}. */
         public void limitRate(int bytesPerSecond) {
             qdisc("add", "tbf", "rate", bytesPerSecond + "bps", "burst", "10k", "limit", "4m");

@@ -97,6 +97,7 @@ class CorosyncClusterIT {
         // given
         patiently(() -> Files.writeString(cluster.node(1).path("gone"), "there before"));
         cluster.awaitEqual();
+        patiently(() -> Files.writeString(cluster.node(3).path("last"), "acknowledged"));
         cluster.node(3).kill();
 
         // when
@@ -110,6 +111,7 @@ class CorosyncClusterIT {
         cluster.awaitEqual();
         assertEquals("news", Files.readString(cluster.node(3).path("while-dead")));
         assertTrue(Files.notExists(cluster.node(3).path("gone")));
+        assertEquals("acknowledged", Files.readString(cluster.node(3).path("last")));
         String log = cluster.node(3).daemon().foregroundErr();
         assertTrue(log.contains("taken over: "), log);
         // It had seen what was deleted meanwhile, and changed nothing of it itself.
@@ -165,6 +167,42 @@ class CorosyncClusterIT {
         InProcess.run("restore", mine.toString(), at).requireSuccess();
         cluster.awaitEqual();
         assertEquals("worth keeping", Files.readString(cluster.node(1).path("mine")));
+    }
+
+    /** Corosync delivers a message to its sender before another node has it. */
+    @Test
+    void shouldKeepInItsJournalAnAcknowledgedChangeThatNoOtherNodeHasGot() throws Exception {
+        // given
+        Path file = cluster.node(3).path("unreplicated");
+        String content = "x".repeat(2000);
+        patiently(() -> Files.writeString(file, "old"));
+        cluster.awaitEqual();
+
+        // when
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            for (int id : new int[] {1, 2, 4}) {
+                Assumptions.assumeTrue(
+                        cluster.lan().host(id).ignoreAbove(900, cluster.lan().host(3)),
+                        "nft is missing");
+            }
+            open.writeBytes(content);
+            cluster.lan().host(3).unplug();
+            Until.holds("the others go on", () -> cluster.node(1).onlineCount() == COUNT - 1);
+            for (int i = 0; i < 5; i++) {
+                patiently(() -> Files.writeString(cluster.node(1).path("meanwhile"), "x"));
+            }
+        } finally {
+            cluster.nodes().forEach(node -> node.corosync().host().lose(0));
+            cluster.lan().host(3).plugIn();
+        }
+        cluster.awaitWhole();
+        cluster.awaitEqual();
+
+        // then
+        assertEquals("old", Files.readString(file));
+        String superseded =
+                InProcess.run("history", "--superseded", file.toString()).requireSuccess().out();
+        assertTrue(superseded.contains("unreplicated"), superseded);
     }
 
     /** As {@code pvecm add} leaves a node that has run alone. */
