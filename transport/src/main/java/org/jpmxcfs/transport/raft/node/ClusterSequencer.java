@@ -179,7 +179,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
                                 environment.nanoClock().getAsLong() + config.submitNanos(),
                                 watch.submits(mutation)));
         if (target != 0 && outcome.isDone()) {
-            awaitApplied(target);
+            awaitApplied(mutation, target);
         }
         return outcome;
     }
@@ -188,21 +188,23 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * Sets which other member must have applied a mutation, or be without quorum, before the caller
      * is answered. That adds 11 s at most, and nothing once the leader has lost that member.
      *
-     * @param newTargets gives the node id, or 0 for none; runs in the caller's thread
+     * @param newTargets gives the node id, or 0 for none; runs in the caller's thread, before the
+     *     mutation and each second of the wait, which it can end
      */
     public void setTargets(ToIntFunction<Mutation> newTargets) {
         targets = newTargets;
     }
 
     /** The replica limits the wait, too, but its thread may hang. */
-    private void awaitApplied(int target) {
+    private void awaitApplied(Mutation mutation, int target) {
         CompletableFuture<Void> applied = new CompletableFuture<>();
         long startNanos = environment.nanoClock().getAsLong();
         boolean isWaiting = loop.execute(() -> loop.awaitApplied(target, applied));
         while (isWaiting && !isDoneWithin(applied, 1)) {
             long waitedNanos = environment.nanoClock().getAsLong() - startNanos;
             isWaiting =
-                    waitedNanos < RaftSettings.RECEIPT_NANOS_MAX
+                    targets.applyAsInt(mutation) == target
+                            && waitedNanos < RaftSettings.RECEIPT_NANOS_MAX
                             && !isStopping
                             && !Thread.currentThread().isInterrupted();
         }

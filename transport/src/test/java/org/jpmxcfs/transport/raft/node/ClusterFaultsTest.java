@@ -84,6 +84,20 @@ class ClusterFaultsTest {
     }
 
     @Test
+    void shouldEndTheWaitOfAMoveWhoseTargetIsGivenUpMeanwhile() throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 3)) {
+            int silentId = 9;
+            AtomicInteger askedCount = new AtomicInteger();
+            TestNode mover = cluster.follower();
+            mover.sequencer().setTargets(move -> askedCount.incrementAndGet() == 1 ? silentId : 0);
+
+            assertTrue(mover.submit("guest").isDone());
+
+            assertEquals(2, askedCount.get());
+        }
+    }
+
+    @Test
     void shouldLoseNothingAcknowledgedOnBadLinks() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             AtomicInteger turn = new AtomicInteger();
