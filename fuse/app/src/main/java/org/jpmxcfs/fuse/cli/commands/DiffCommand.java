@@ -1,8 +1,6 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -22,7 +20,6 @@ import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
-import org.jpmxcfs.fuse.history.view.ChangeContents;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
@@ -183,20 +180,7 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
         if (from != null || to != null) {
             throw misuse(path + " is one change: leave out --from and --to");
         }
-        return history.readPast(
-                past -> {
-                    List<FileDifference> files = new ArrayList<>();
-                    ChangeContents.forEach(
-                            past.timeline(),
-                            List.of(change),
-                            history.progress(),
-                            (part, file) -> files.add(file));
-                    files.removeIf(
-                            file ->
-                                    Arrays.equals(file.before(), file.after())
-                                            && file.pathBefore().equals(file.pathAfter()));
-                    return files;
-                });
+        return history.differencesOf(change);
     }
 
     private record Stat(String file, long added, long removed) {

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import org.jpmxcfs.fuse.history.undo.UndoPlanner;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.Blame;
+import org.jpmxcfs.fuse.history.view.ChangeContents;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.CompleteListing;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
@@ -272,6 +274,24 @@ public final class HistoryReader implements AutoCloseable {
         FileDifference file = readPast(past -> guest.guest().between(past, first, last, progress));
         boolean isEqual = Arrays.equals(file.before(), file.after());
         return new Comparison(first, last, isEqual ? List.of() : List.of(file), List.of());
+    }
+
+    /** What one change did to each of its files, without the steps of others in between. */
+    public List<FileDifference> differencesOf(Change change) throws IOException {
+        return readPast(
+                past -> {
+                    List<FileDifference> files = new ArrayList<>();
+                    ChangeContents.forEach(
+                            past.timeline(),
+                            List.of(change),
+                            progress,
+                            (part, file) -> files.add(file));
+                    files.removeIf(
+                            file ->
+                                    Arrays.equals(file.before(), file.after())
+                                            && file.pathBefore().equals(file.pathAfter()));
+                    return files;
+                });
     }
 
     /** The entry before the newest change up to {@code last}; {@code last} if there is none. */
