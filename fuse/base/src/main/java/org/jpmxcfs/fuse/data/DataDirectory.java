@@ -52,7 +52,7 @@ public record DataDirectory(Path path) {
 
     /** What follows a switch between observer and service. The journal is last. */
     List<Path> historyFiles() {
-        return List.of(base(), syslogPosition(), dailyMail(), journal());
+        return List.of(base(), syslogPosition(), dailyMail(), historyLimits(), journal());
     }
 
     Path node() {
@@ -108,6 +108,11 @@ public record DataDirectory(Path path) {
     /** Exists if an observer used the directory last; see {@link DiskLimits}. */
     Path observerMark() {
         return path.resolve(".observer");
+    }
+
+    /** The limits of the history that were last in force; missing for the default ones. */
+    Path historyLimits() {
+        return path.resolve("history-limits");
     }
 
     /** What was found in the bare mount point. */

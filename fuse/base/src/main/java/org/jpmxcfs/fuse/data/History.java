@@ -28,6 +28,9 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
 
     private static final int FREE_AFTER_DROP = 3;
 
+    /** Months and years are no whole days; their text is rounded up. */
+    private static final int DAYS_ROUNDED_MIN = 30;
+
     private static final Duration CLOCK_STEADY_MAX = Duration.ofHours(1);
 
     /** Segments of twelve hours in a year. Each start lists them and reads their beginnings. */
@@ -45,6 +48,37 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
         if (bytes < BYTES_MIN) {
             throw new IllegalArgumentException("history of " + bytes + " bytes is below 1MiB");
         }
+    }
+
+    public History withAge(Duration other) {
+        return new History(other, bytes, scarceBytes, segmentBytesMax);
+    }
+
+    /** These limits, each raised to that of the others. */
+    History atLeast(History others) {
+        return new History(
+                age.compareTo(others.age) < 0 ? others.age : age,
+                Math.max(bytes, others.bytes),
+                Math.max(scarceBytes, others.scarceBytes),
+                segmentBytesMax);
+    }
+
+    /** Whether the age or the size is lower than that of other limits. */
+    public boolean isBelow(History others) {
+        return age.compareTo(others.age) < 0 || bytes < others.bytes;
+    }
+
+    /** Age and size as {@code --history} takes them, such as {@code 365d,4GiB}. */
+    public String text() {
+        String length = age.toMinutes() + "min";
+        if (age.toDays() >= DAYS_ROUNDED_MIN || age.equals(Duration.ofDays(age.toDays()))) {
+            length = age.plusDays(1).minusNanos(1).toDays() + "d";
+        } else if (age.toMinutesPart() == 0) {
+            length = age.toHours() + "h";
+        }
+        return length
+                + ","
+                + (bytes % (1L << 30) == 0 ? (bytes >> 30) + "GiB" : (bytes >> 20) + "MiB");
     }
 
     long segmentBytes() {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jpmxcfs.log.JournalException;
@@ -86,6 +87,8 @@ public final class Retention implements AutoCloseable {
     private String warned = ""; // the last reason that was logged; empty after a drop
     private volatile boolean isBlocked; // by another process that reads the journal
     private volatile Loss loss; // the last one; null before the first
+    private volatile LimitChange lowered; // until its time is over; null without one
+    private boolean areLimitsStored = true; // false from announce() until they are in force
     private boolean isGuarding; // the thread is started
     private boolean isQuiet; // no segment has begun during the last rest
     private int replayedCount;
@@ -120,6 +123,19 @@ public final class Retention implements AutoCloseable {
             isGuarding = true;
             journal.setSpaceCheck(this::awaitSpace);
             task.startAfter(BackgroundTask.UNTIL_WOKEN);
+        }
+        return this;
+    }
+
+    /**
+     * Says what limits that were lowered since the last start will delete, and delays that. Call it
+     * before any other method.
+     */
+    public Retention announce(Consumer<String> notices) {
+        lowered = LimitChange.at(clock.instant(), history, journal.stat(), data).orElse(null);
+        areLimitsStored = false;
+        if (lowered != null) {
+            notices.accept(lowered.warning());
         }
         return this;
     }
@@ -161,13 +177,15 @@ public final class Retention implements AutoCloseable {
     private boolean dropOldest() throws IOException {
         JournalStat stat = journal.stat();
         DiskLimits disk = DiskLimits.of(data);
-        long spaceBytes = history.spaceBytes(stat, disk);
+        boolean isSteady = steadyClock.isSteadyFor(history.steadyTime());
+        History limits = limitsInForce(isSteady);
+        long spaceBytes = limits.spaceBytes(stat, disk);
         indexing.segmentsEnded(newest(stat).firstIndex() - 1);
         closedBytes = stat.diskBytes() - newest(stat).diskBytes();
-        bytesMax = Math.max(history.bytesMax(spaceBytes), Math.min(bytesMax, closedBytes));
-        long nowMillis = steadyClock.isSteadyFor(history.steadyTime()) ? clock.millis() : 0;
-        long wanted = history.firstIndexToKeep(stat, nowMillis, spaceBytes);
-        long wantedWithSpace = history.firstIndexToKeep(stat, nowMillis, Long.MAX_VALUE);
+        bytesMax = Math.max(limits.bytesMax(spaceBytes), Math.min(bytesMax, closedBytes));
+        long nowMillis = isSteady ? clock.millis() : 0;
+        long wanted = limits.firstIndexToKeep(stat, nowMillis, spaceBytes);
+        long wantedWithSpace = limits.firstIndexToKeep(stat, nowMillis, Long.MAX_VALUE);
         long unneeded = Math.min(wanted, materializer.flushedIndex() + 1);
         isDropPending = unneeded < wanted;
         long before = journal.firstIndex();
@@ -204,6 +222,23 @@ public final class Retention implements AutoCloseable {
         return true;
     }
 
+    /** A lower size waits as long as a lower age: until the clock has been steady. */
+    private History limitsInForce(boolean isSteady) {
+        if (lowered != null && !isSteady) {
+            return history.atLeast(lowered.former());
+        }
+        lowered = null;
+        if (!areLimitsStored) {
+            try {
+                LimitChange.store(history, data);
+                areLimitsStored = true;
+            } catch (IOException e) {
+                LOG.debug("the limits of the history are stored later", e);
+            }
+        }
+        return history;
+    }
+
     private void noteLoss(long firstIndex, long freeBytes) {
         if (loss == null || loss.firstIndex() != firstIndex) {
             loss = new Loss(clock.instant(), firstIndex, freeBytes);
@@ -211,11 +246,15 @@ public final class Retention implements AutoCloseable {
         }
     }
 
-    /** When history was last deleted for lack of space; empty a day after that. Any thread. */
+    /**
+     * When history was last deleted for lack of space, for a day; otherwise what lower limits are
+     * about to delete. Any thread.
+     */
     public String loss() {
         Loss last = loss;
         if (last == null || clock.instant().isAfter(last.time().plus(LOSS_REPORTED))) {
-            return "";
+            LimitChange coming = lowered;
+            return coming == null ? "" : coming.warning();
         }
         return "the history before entry %d was deleted at %s, as only %d MiB of the disk were free: make room there"
                 .formatted(

@@ -75,6 +75,45 @@ class RetentionTest {
     }
 
     @Test
+    void shouldAnnounceWhatALowerLimitDeletesAndWait() throws Exception {
+        try (StoredNode node = StoredNode.open(dataDir)) {
+            // given
+            node.write("a", 900);
+            node.materializer.flush();
+            List<String> notices = new ArrayList<>();
+            assertFalse(
+                    retention(node, new History(Duration.ofDays(900), 8L << 30))
+                            .announce(notices::add)
+                            .drop());
+            assertEquals(List.of(), notices);
+            History lower = new History(Duration.ofDays(900), 1 << 20);
+
+            // when it starts twice
+            assertFalse(retention(node, lower).announce(notices::add).drop());
+            Retention retention = retention(node, lower).announce(notices::add);
+
+            // then
+            assertFalse(retention.drop());
+            assertEquals(List.of(retention.loss(), retention.loss()), notices);
+            assertTrue(
+                    retention.loss().matches(".*lowered to 900d,1MiB.* --history=900d,8GiB .*"),
+                    retention::loss);
+
+            // when an hour has passed
+            wallMillis.addAndGet(Duration.ofHours(1).toMillis());
+            nanoTime.addAndGet(Duration.ofHours(1).toNanos());
+
+            // then they are in force, also at the next start
+            assertTrue(retention.drop());
+            assertEquals("", retention.loss());
+            node.write("b", 900);
+            node.materializer.flush();
+            assertTrue(retention(node, lower).announce(notices::add).drop());
+            assertEquals(2, notices.size());
+        }
+    }
+
+    @Test
     void shouldNotReplaceTheBaseWhileAnotherThreadDoes() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given

@@ -219,13 +219,14 @@ final class NodeStorage extends NodePart {
                         config.data(), lock, journal, materializer, Clock.systemUTC(), owner);
         retention =
                 new Retention(
-                        config.storage().history().on(config.data()),
-                        journal,
-                        materializer,
-                        config.data(),
-                        Clock.systemUTC(),
-                        System::nanoTime,
-                        index -> engine.ordering().keptFrom(index));
+                                config.storage().history().on(config.data()),
+                                journal,
+                                materializer,
+                                config.data(),
+                                Clock.systemUTC(),
+                                System::nanoTime,
+                                index -> engine.ordering().keptFrom(index))
+                        .announce(notices);
     }
 
     /** Writes files again that are deleted while the node runs. */

@@ -14,12 +14,14 @@ import org.jpmxcfs.fuse.cli.commands.service.UnitOptions;
 import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.ServiceOptions;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.StorageSettings;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.Node;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -64,13 +66,15 @@ public final class ObserveCommand extends PrintingCommand {
     @Option(
             names = "--install",
             description =
-                    "Install and start the observer as a service. Other options replace its stored ones.")
+                    "Install and start the observer as a service. Other options replace its stored ones; it says which go, and asks on a terminal.")
     private boolean isInstalling;
 
     @Option(
             names = "--uninstall",
             description = "Stop and uninstall that service; the history stays.")
     private boolean isUninstalling;
+
+    @Mixin private YesOption yes;
 
     @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", hidden = true)
     private Path root; // only tests set it
@@ -96,10 +100,21 @@ public final class ObserveCommand extends PrintingCommand {
         String options =
                 given.stream()
                         .skip(given.indexOf(spec.name()) + 1)
-                        .filter(option -> !option.matches("--install|--root=.*"))
+                        .filter(option -> !option.matches("--install|--yes|--root=.*"))
                         .collect(Collectors.joining(" "));
         UnitOptions.requirePlain(options);
+        if (options.isEmpty()) { // a restart with wrong ones would stop a working observer
+            ServiceUnit unit = new ServiceUnit(root, ServiceUnit.OBSERVER);
+            UnitOptions.parse(unit.options())
+                    .requireAccepted(
+                            new ObserveCommand(), unit.defaults() + ", JPMXCFS_OBSERVE_OPTIONS");
+        }
         try (NodeSwitch units = new NodeSwitch(root, this::note)) {
+            List<String> losses = units.lossesOfObserver(options);
+            losses.forEach(this::note);
+            if (!losses.isEmpty()) {
+                yes.askIfTyped("Continue?");
+            }
             units.installObserver(options);
         }
         out.println(

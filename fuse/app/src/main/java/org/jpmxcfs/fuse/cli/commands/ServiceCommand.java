@@ -3,13 +3,11 @@ package org.jpmxcfs.fuse.cli.commands;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.commands.service.NodeSwitch;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan;
 import org.jpmxcfs.fuse.cli.commands.service.UnitOptions;
-import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.PlanOptions;
 import org.jpmxcfs.fuse.cli.options.RootOption;
@@ -17,12 +15,9 @@ import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
-import org.jpmxcfs.log.util.UserException;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 @Command(
         name = "service",
@@ -66,13 +61,18 @@ public final class ServiceCommand extends CommandGroup {
                     boolean diverts,
             @Mixin PlanOptions planning)
             throws IOException {
+        ServiceUnit unit = new ServiceUnit(planning.root(), ServiceUnit.NAME);
         if (options != null) {
-            checkOptions(options);
+            UnitOptions.requirePlain(options);
         }
+        UnitOptions.parse("/etc/pve --foreground " + (options == null ? unit.options() : options))
+                .requireAccepted(
+                        new MountCommand(),
+                        options == null ? unit.defaults() + ", JPMXCFS_OPTIONS" : "--with");
         try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
             SwitchPlan plan = node.install(Optional.ofNullable(options), diverts);
-            boolean hasSwitched = carryOut(plan, planning);
-            ServiceUnit unit = new ServiceUnit(planning.root(), ServiceUnit.NAME);
+            boolean hasSwitched =
+                    carryOut(plan, node.lossesOfInstall(Optional.ofNullable(options)), planning);
             planning.json.print(
                     new Installed(
                             unit.target().toString(),
@@ -84,15 +84,17 @@ public final class ServiceCommand extends CommandGroup {
     }
 
     /** Returns whether another daemon serves the node now. */
-    private boolean carryOut(SwitchPlan plan, PlanOptions planning) throws IOException {
+    private boolean carryOut(SwitchPlan plan, List<String> losses, PlanOptions planning)
+            throws IOException {
         if (plan.isHandover() || planning.isDryRun()) {
             planning.say(plan.title());
             plan.texts().forEach(text -> planning.say("  " + text));
         }
+        losses.forEach(this::note);
         if (planning.isDryRun()) {
             return false;
         }
-        if (plan.isHandover()) {
+        if (plan.isHandover() || !losses.isEmpty()) {
             planning.confirmIfTyped();
         }
         plan.run(step -> note(step));
@@ -103,21 +105,6 @@ public final class ServiceCommand extends CommandGroup {
     private void note(String line) {
         err().println("jpmxcfs: " + line);
         err().flush();
-    }
-
-    // Refuses options with which the service would fail at its next start.
-    private static void checkOptions(String options) throws IOException {
-        UnitOptions.requirePlain(options);
-        List<String> arguments = new ArrayList<>(List.of("/etc/pve", "--foreground"));
-        arguments.addAll(List.of(options.strip().split("\\s+")));
-        arguments.remove("");
-        try {
-            Converters.register(new CommandLine(new MountCommand()))
-                    .parseArgs(arguments.toArray(String[]::new));
-        } catch (ParameterException wrong) {
-            throw new UserException(
-                    "--with: %s; see 'jpmxcfs mount --help'".formatted(wrong.getMessage()), wrong);
-        }
     }
 
     @Command(
@@ -138,7 +125,7 @@ public final class ServiceCommand extends CommandGroup {
             throws IOException {
         try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
             SwitchPlan plan = node.uninstall(!isWithoutObserver);
-            boolean hasSwitched = carryOut(plan, planning);
+            boolean hasSwitched = carryOut(plan, List.of(), planning);
             planning.json.print(new Uninstalled(ServiceUnit.NAME, hasSwitched, plan.texts()));
         }
     }

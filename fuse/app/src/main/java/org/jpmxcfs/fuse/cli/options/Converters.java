@@ -129,22 +129,21 @@ public final class Converters {
     }
 
     /**
-     * Reads an age, a size, or both: {@code 30d}, {@code 512MiB}, {@code 12h,1GiB}. If one is
-     * missing, it is 30 days or 1 GiB.
+     * Reads an age, a size, or both: {@code 30d}, {@code 512MiB}, {@code 12h,1GiB}. One that is
+     * missing keeps its default.
      */
-    static History history(String words) {
-        Duration age = Duration.ofDays(30);
-        long bytes = 1L << 30;
+    public static History history(String words) {
+        History limits = History.DEFAULT;
         try {
             for (String word : words.split(",", -1)) {
                 Optional<DurationText> length = DurationText.parse(word);
                 if (length.isPresent()) {
-                    age = length.get().length();
+                    limits = limits.withAge(length.get().length());
                 } else {
-                    bytes = bytes(word);
+                    limits = new History(limits.age(), bytes(word));
                 }
             }
-            return new History(age, bytes);
+            return limits;
         } catch (IllegalArgumentException malformedOrTooSmall) {
             throw new TypeConversionException(
                     "give an age, a size or both, such as 30d, 12h or 30d,1GiB (units min h d w months years MiB GiB, at least 1min and 1MiB), not '%s'"

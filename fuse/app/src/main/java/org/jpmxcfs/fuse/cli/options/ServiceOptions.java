@@ -15,7 +15,7 @@ public final class ServiceOptions {
             paramLabel = "LIMITS",
             description =
                     "How much of the past to keep: an age, a size of the journal or both; older changes"
-                            + " are dropped. An age alone means 1GiB at most, a size alone 30d"
+                            + " are dropped. A limit that is not named keeps its default"
                             + " (default: 365d,4GiB, but more than 1GiB only while a tenth of the disk"
                             + " stays free).")
     private History history = History.DEFAULT;

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.materializer.sqlite.PeerDatabase;
@@ -38,6 +39,21 @@ class ObserveCommandTest {
         }
         CommandRun show = CommandRun.of("show", "/", "--at=now", "--data-dir=" + data);
         assertTrue(show.out().contains("storage.cfg"), show::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"--histroy=3y\"", "\"--web", "\u201c--web\u201d", "--history=10G"})
+    void shouldRefuseStoredOptionsThatWouldStopTheObserver(String value) throws Exception {
+        // given
+        Path settings =
+                Files.createDirectories(directory.resolve("etc/default")).resolve("jpmxcfs");
+        Files.writeString(settings, "JPMXCFS_OBSERVE_OPTIONS=" + value + "\n");
+
+        // when
+        CommandRun run = CommandRun.of("observe", "--install", "--root=" + directory);
+
+        // then
+        CommandRun.assertRefused(settings + ", JPMXCFS_OBSERVE_OPTIONS: ", run);
     }
 
     @ParameterizedTest

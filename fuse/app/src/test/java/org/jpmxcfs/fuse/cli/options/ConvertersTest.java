@@ -83,8 +83,9 @@ class ConvertersTest {
 
     @Test
     void shouldLimitAHistoryOfWhichOnlyAgeOrSizeIsGiven() {
-        assertEquals(new History(Duration.ofDays(90), 1L << 30), Converters.history("90d"));
-        assertEquals(new History(Duration.ofDays(30), 2L << 30), Converters.history("2GiB"));
+        assertEquals(History.DEFAULT.withAge(Duration.ofDays(90)), Converters.history("90d"));
+        assertEquals("1096d,4GiB", Converters.history("3years").text());
+        assertEquals(new History(Duration.ofDays(365), 2L << 30), Converters.history("2GiB"));
         assertEquals(new History(Duration.ofDays(365), 4L << 30), Converters.history("365d,4GiB"));
     }
 

@@ -9,13 +9,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.DurableFiles;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 
@@ -58,7 +56,7 @@ public final class ServiceUnit {
     /** A unit of the system with this root directory. */
     public ServiceUnit(Path root, String name) {
         this.name = name;
-        optionsVariable = name.equals(NAME) ? "JPMXCFS_OPTIONS=" : "JPMXCFS_OBSERVE_OPTIONS=";
+        optionsVariable = name.equals(NAME) ? "JPMXCFS_OPTIONS" : "JPMXCFS_OBSERVE_OPTIONS";
         written = root.resolve("etc/systemd/system").resolve(name);
         packaged = root.resolve("usr/lib/systemd/system").resolve(name);
         defaults = root.resolve("etc/default/jpmxcfs");
@@ -175,30 +173,18 @@ public final class ServiceUnit {
 
     /** Whether the file has a line for this unit's options, even an empty one. */
     public boolean hasOptions() throws IOException {
-        return settings().stream().anyMatch(line -> line.startsWith(optionsVariable));
+        return SettingsFile.read(defaults).get(optionsVariable).isPresent();
     }
 
     /** The options of the unit's daemon, without the quotes around them; empty if it has none. */
     public String options() throws IOException {
-        return settings().stream()
-                .filter(line -> line.startsWith(optionsVariable))
-                .reduce((earlier, last) -> last)
-                .map(line -> line.substring(optionsVariable.length()).strip())
-                .map(value -> Names.toText(value.replaceFirst("^([\"'])(.*)\\1$", "$2")))
-                .orElse("");
-    }
-
-    /** The lines of the file, byte by byte, as comments may be in any encoding. */
-    private List<String> settings() throws IOException {
-        return Files.exists(defaults)
-                ? new ArrayList<>(Files.readAllLines(defaults, StandardCharsets.ISO_8859_1))
-                : new ArrayList<>();
+        return SettingsFile.read(defaults).get(optionsVariable).orElse("");
     }
 
     public void removeOptions() throws IOException {
-        List<String> lines = settings();
-        if (lines.removeIf(line -> line.startsWith(optionsVariable))) {
-            replace(defaults, Names.toBytes(String.join("\n", lines) + "\n"));
+        SettingsFile settings = SettingsFile.read(defaults);
+        if (settings.remove(optionsVariable)) {
+            replace(defaults, settings.toBytes());
         }
     }
 
@@ -209,10 +195,9 @@ public final class ServiceUnit {
      * @param options without quotes or line feeds: the unit splits them at blanks
      */
     public void setOptions(String options) throws IOException {
-        List<String> lines = settings();
-        lines.removeIf(line -> line.startsWith(optionsVariable));
-        lines.add(optionsVariable + '"' + Names.ofText(options) + '"');
-        replace(defaults, Names.toBytes(String.join("\n", lines) + "\n"));
+        SettingsFile settings = SettingsFile.read(defaults);
+        settings.set(optionsVariable, options);
+        replace(defaults, settings.toBytes());
     }
 
     /** The text of a unit that starts this program. */
@@ -221,6 +206,7 @@ public final class ServiceUnit {
         try (InputStream unit = ServiceUnit.class.getResourceAsStream(name)) {
             String text = new String(unit.readAllBytes(), StandardCharsets.UTF_8);
             return text.replace(guard.toString(), quoted(program.resolveSibling(GUARD_SCRIPT)))
+                    .replace("ExecStartPre=-+" + PROGRAM, "ExecStartPre=-+" + quoted(program))
                     .replace("ExecStart=" + PROGRAM, "ExecStart=" + quoted(program));
         }
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Handover;
 import org.jpmxcfs.fuse.cli.commands.service.SwitchPlan.Step;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
@@ -114,10 +115,7 @@ public final class NodeSwitch implements AutoCloseable {
             throw new UserException(
                     "a pmxcfs that systemd has not started serves this node: stop it with 'killall pmxcfs', run 'systemctl start pve-cluster', and then this again");
         }
-        boolean isObserved =
-                observer.isEnabled()
-                        || ((isUnfinished() || steps.isObserverBeingReplaced())
-                                && observer.hasOptions());
+        boolean isObserved = isObserved();
         String options = serviceOptions(given, isObserved);
         boolean isHandover =
                 server == Server.PMXCFS || (isUnfinished() && server != Server.JPMXCFS_BY_HAND);
@@ -153,6 +151,29 @@ public final class NodeSwitch implements AutoCloseable {
                                 PMXCFS, JPMXCFS, new HaPause(systemctl, before), plan, rollback)),
                 List.of(),
                 List.of("jpmxcfs serves /etc/pve; to go back: jpmxcfs service uninstall"));
+    }
+
+    private boolean isObserved() throws IOException {
+        return observer.isEnabled()
+                || ((isUnfinished() || steps.isObserverBeingReplaced()) && observer.hasOptions());
+    }
+
+    /** What {@link #install} gives up, a sentence each. */
+    public List<String> lossesOfInstall(Optional<String> given) throws IOException {
+        boolean isObserved = isObserved();
+        UnitOptions stored = UnitOptions.parse(service.options());
+        UnitOptions next = UnitOptions.parse(serviceOptions(given, isObserved));
+        if (isObserved) {
+            return sentences(
+                    stored.removalBy(next), UnitOptions.parse(observer.options()).loweringBy(next));
+        }
+        return sentences(
+                stored.removalBy(next),
+                stored.loweringBy(next).filter(lower -> service.file().isPresent()));
+    }
+
+    private static List<String> sentences(Optional<String> removal, Optional<String> lowering) {
+        return Stream.concat(removal.stream(), lowering.stream()).toList();
     }
 
     /** Those that were given count most, then the observer's, then the stored ones. */
@@ -313,13 +334,28 @@ public final class NodeSwitch implements AutoCloseable {
 
     // --- observe --install and --uninstall ------------------------------------------------------
 
-    /** Installs and starts the observer; without options, it keeps the stored ones. */
-    public void installObserver(String options) throws IOException {
+    /** What {@link #installObserver} gives up, a sentence each. */
+    public List<String> lossesOfObserver(String options) throws IOException {
+        requireNoService();
+        if (options.isEmpty() || !observer.hasOptions()) {
+            return List.of();
+        }
+        UnitOptions stored = UnitOptions.parse(observer.options());
+        UnitOptions next = UnitOptions.parse(options);
+        return sentences(stored.removalBy(next), stored.loweringBy(next));
+    }
+
+    private void requireNoService() throws IOException {
         if (service.isEnabled() || server() == Server.SERVICE) {
             // The units conflict: its start would stop the service.
             throw new UserException(
                     "jpmxcfs serves this node and keeps the history itself; 'jpmxcfs service uninstall' gives it back to pmxcfs");
         }
+    }
+
+    /** Installs and starts the observer; without options, it keeps the stored ones. */
+    public void installObserver(String options) throws IOException {
+        requireNoService();
         steps.keepObserverOptions(options.isEmpty() ? observer.options() : options).action().run();
         steps.startObserver().action().run();
     }

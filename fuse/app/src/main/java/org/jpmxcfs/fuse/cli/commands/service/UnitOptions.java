@@ -8,13 +8,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.ServiceOptions;
+import org.jpmxcfs.fuse.data.History;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The options of a unit, each with its value. Shared options, such as {@code --web}, mean the same
@@ -23,6 +27,7 @@ import picocli.CommandLine.Model.OptionSpec;
 public record UnitOptions(List<String> options) {
     private static final Pattern BLANKS = Pattern.compile("\\s+");
     private static final Pattern QUOTING = Pattern.compile("[\"'\\\\$\n]");
+    private static final Pattern TYPOGRAPHIC = Pattern.compile("[\u00a0\u2010-\u201f]");
     private static final String DATA_DIR = "--data-dir";
 
     /** The options that both {@code mount} and {@code observe} have. */
@@ -74,13 +79,83 @@ public record UnitOptions(List<String> options) {
                 Stream.concat(kept.options.stream(), others.options.stream()).toList());
     }
 
+    /** Says so if other options lack some of these. */
+    Optional<String> removalBy(UnitOptions next) {
+        UnitOptions dropped = filter(option -> !next.has(name(option)));
+        return dropped.isEmpty()
+                ? Optional.empty()
+                : Optional.of("these stored options are removed: " + dropped.text());
+    }
+
+    /** Says so if other options lower a limit of the history. */
+    Optional<String> loweringBy(UnitOptions next) {
+        return history()
+                .flatMap(
+                        former ->
+                                next.history()
+                                        .filter(limits -> limits.isBelow(former))
+                                        .map(
+                                                limits ->
+                                                        "--history is lowered from %s to %s: older changes are deleted within an hour of the next start"
+                                                                .formatted(
+                                                                        former.text(),
+                                                                        limits.text())));
+    }
+
+    /** Empty if the value is malformed. */
+    private Optional<History> history() {
+        try {
+            return Optional.of(value("--history").map(Converters::history).orElse(History.DEFAULT));
+        } catch (TypeConversionException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Refuses options with which a unit would fail at its next start.
+     *
+     * @param command a new instance of the unit's command
+     * @param source where the options are from, for the message
+     */
+    public void requireAccepted(Object command, String source) throws UserException {
+        String text = text();
+        if (Stream.of('"', '\'')
+                .anyMatch(quote -> text.chars().filter(c -> c == quote).count() % 2 != 0)) {
+            throw new UserException("%s: a quote is not closed in %s".formatted(source, text));
+        }
+        if (TYPOGRAPHIC.matcher(text).find()) {
+            throw new UserException(
+                    "%s: replace the typographic quotes, dashes or blanks in %s by plain ones"
+                            .formatted(source, text));
+        }
+        if (!isPlain()) {
+            return; // only systemd knows how it splits them
+        }
+        CommandLine line = Converters.register(new CommandLine(command));
+        try {
+            line.parseArgs(
+                    BLANKS.splitAsStream(text)
+                            .filter(word -> !word.isEmpty())
+                            .toArray(String[]::new));
+        } catch (ParameterException wrong) {
+            throw new UserException(
+                    "%s: %s; see 'jpmxcfs %s --help'"
+                            .formatted(source, wrong.getMessage(), line.getCommandName()),
+                    wrong);
+        }
+    }
+
     boolean has(String name) {
         return find(name).isPresent();
     }
 
     /** The value of {@code --data-dir}. */
     Optional<String> dataDir() {
-        return find(DATA_DIR).map(option -> option.replaceFirst("^[^= ]*[= ]?", ""));
+        return value(DATA_DIR);
+    }
+
+    private Optional<String> value(String name) {
+        return find(name).map(option -> option.replaceFirst("^[^= ]*[= ]?", ""));
     }
 
     boolean isEmpty() {
