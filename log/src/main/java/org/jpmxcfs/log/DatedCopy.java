@@ -62,4 +62,9 @@ public final class DatedCopy {
         }
         return free;
     }
+
+    /** Whether a file has the name of a dated copy. */
+    public static boolean isOne(Path file) {
+        return file.getFileName().toString().matches(".+\\.\\d{4}-\\d\\d-\\d\\dT\\d{6}Z.*");
+    }
 }

@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
@@ -33,6 +34,7 @@ import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeListener;
 import org.jpmxcfs.materializer.tree.TreeLoader;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -317,6 +319,18 @@ public final class Materializer implements AutoCloseable {
             String reason = first.getMessage() == null ? first.toString() : first.getMessage();
             broken = reason + "; restart jpmxcfs to rebuild the database from the journal";
             lastError = broken;
+        }
+    }
+
+    /**
+     * Edits the lines of the cluster log as their entries were edited; the next flush stores them.
+     */
+    public void editLog(UnaryOperator<LogLine> edit) {
+        synchronized (lock) {
+            tree().editLog(edit);
+            if (schedule.applied(tree().pendingBytes())) {
+                flushing.wake();
+            }
         }
     }
 

@@ -5,16 +5,21 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.audit.ChainFile.Chain;
 import org.jpmxcfs.log.audit.ChainFile.Contents;
+import org.jpmxcfs.log.audit.ChainFile.Link;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.Sha256;
 
 /** Continues the chain of a journal, in the background. One thread. */
@@ -200,6 +205,25 @@ public final class AuditChain {
      * salts. After a crash, call it again.
      */
     public void removeContents(EntrySource entries, SortedSet<Long> indexes) throws IOException {
+        remove(entries, indexes, UnaryOperator.identity(), new TreeSet<>());
+    }
+
+    /**
+     * As {@link #removeContents}, and keeps the hashes of entries that are about to lose a text.
+     * Their salts are dropped, so those hashes confirm no guess.
+     *
+     * @param ofContents indexes of the entries that lose their content
+     * @param withoutText gives an entry without its text
+     * @param ofTexts indexes of the entries that lose a text
+     */
+    public void remove(
+            EntrySource entries,
+            SortedSet<Long> ofContents,
+            UnaryOperator<Entry> withoutText,
+            SortedSet<Long> ofTexts)
+            throws IOException {
+        SortedSet<Long> indexes = new TreeSet<>(ofContents);
+        indexes.addAll(ofTexts);
         Chain chain = file.read().orElseThrow();
         for (int i = chain.firstValid(); i < chain.blocks().size(); i++) {
             ChainBlock block = chain.blocks().get(i);
@@ -207,32 +231,57 @@ public final class AuditChain {
                     !block.isLoss()
                             && !indexes.subSet(block.firstIndex(), block.lastIndex() + 1).isEmpty();
             if (isTouched && block.firstIndex() >= entries.firstIndex()) {
-                file.writeContents(block, without(entries, block, indexes));
+                erase(entries, block, chain.hashBefore(i), ofContents, withoutText);
                 file.write(i, List.of(block.erased()));
             }
         }
         adopt(file.read().orElseThrow());
     }
 
-    private Contents without(EntrySource entries, ChainBlock block, SortedSet<Long> indexes)
+    /** Writes what a block needs in place of its secret. */
+    private void erase(
+            EntrySource entries,
+            ChainBlock block,
+            byte[] hashBefore,
+            SortedSet<Long> ofContents,
+            UnaryOperator<Entry> withoutText)
             throws IOException {
         int count = (int) (block.lastIndex() - block.firstIndex() + 1);
         Contents contents =
                 block.isErased()
                         ? file.readContents(block)
                         : new Contents(new boolean[count], new byte[count][]);
+        Map<Long, Link> links = file.readLinks(block);
+        byte[] previous = hashBefore;
         try (JournalReader reader = entries.reader(block.firstIndex(), null)) {
             for (int i = 0; i < count; i++) {
                 Entry entry = reader.next();
-                if (!block.isErased()) {
-                    contents.values()[i] = hashes.salt(block.secret(), entry.index());
+                long index = entry.index();
+                byte[] value =
+                        block.isErased()
+                                ? contents.values()[i]
+                                : hashes.salt(block.secret(), index);
+                byte[] digest =
+                        contents.isRemoved()[i] ? value : hashes.contentDigest(value, entry);
+                Link link = links.get(index);
+                byte[] hash = link == null ? hashes.next(previous, entry, digest) : link.hash();
+
+                Entry left = withoutText.apply(entry);
+                boolean losesContent = ofContents.contains(index);
+                if (!left.equals(entry) || (link != null && losesContent)) {
+                    left = losesContent ? RemovedContent.removeFrom(left) : left;
+                    links.put(index, new Link(hash, hashes.seal(previous, left)));
                 }
-                if (indexes.contains(entry.index()) && !contents.isRemoved()[i]) {
-                    contents.values()[i] = hashes.contentDigest(contents.values()[i], entry);
-                    contents.isRemoved()[i] = true;
+                contents.isRemoved()[i] |= losesContent;
+                if (links.containsKey(index)) {
+                    contents.values()[i] = new byte[Sha256.BYTES];
+                } else {
+                    contents.values()[i] = losesContent ? digest : value;
                 }
+                previous = hash;
             }
         }
-        return contents;
+        file.writeLinks(block, links); // first: without its salt, an entry needs its link
+        file.writeContents(block, contents);
     }
 }

@@ -3,6 +3,7 @@ package org.jpmxcfs.log.audit;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -16,8 +17,10 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.audit.ChainFile.Chain;
 import org.jpmxcfs.log.audit.ChainFile.Contents;
+import org.jpmxcfs.log.audit.ChainFile.Link;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.RemovedText;
 
 /**
  * Compares the entries of a journal with its chain, and the chain with hashes that were kept
@@ -34,6 +37,7 @@ public final class ChainCheck implements AutoCloseable {
     private long nextIndex; // of the reader
     private long lastIndex; // of the last entry that fits
     private long removedCount;
+    private final List<Long> removedTextIndexes = new ArrayList<>();
     private long knownIndex;
     private long replacedIndex; // up to this one, other entries may have had the same indexes
     private String fault; // the first; null while there is none
@@ -50,6 +54,8 @@ public final class ChainCheck implements AutoCloseable {
      * @param replacedIndex the last entry of a state that has replaced an earlier history; empty if
      *     there is no record of one
      * @param fault the first place that does not fit, in one line
+     * @param removedTextIndexes entries that have lost a text. Their hashes cannot be computed, so
+     *     a later hash that was kept elsewhere confirms neither them nor earlier entries
      */
     public record Result(
             long firstIndex,
@@ -60,7 +66,32 @@ public final class ChainCheck implements AutoCloseable {
             long removedCount,
             long knownIndex,
             Optional<Long> replacedIndex,
-            Optional<String> fault) {}
+            Optional<String> fault,
+            List<Long> removedTextIndexes) {
+        /** A result without removed texts. */
+        public Result(
+                long firstIndex,
+                long lastIndex,
+                Optional<ChainBeginning> beginning,
+                Optional<ChainHead> head,
+                long newerCount,
+                long removedCount,
+                long knownIndex,
+                Optional<Long> replacedIndex,
+                Optional<String> fault) {
+            this(
+                    firstIndex,
+                    lastIndex,
+                    beginning,
+                    head,
+                    newerCount,
+                    removedCount,
+                    knownIndex,
+                    replacedIndex,
+                    fault,
+                    List.of());
+        }
+    }
 
     private static final class Misfit extends Exception {
         private static final long serialVersionUID = 1L;
@@ -109,7 +140,8 @@ public final class ChainCheck implements AutoCloseable {
                 removedCount,
                 knownIndex,
                 chain.flatMap(ChainCheck::replacement),
-                Optional.ofNullable(fault));
+                Optional.ofNullable(fault),
+                List.copyOf(removedTextIndexes));
     }
 
     /** The last entry of the state that has replaced the entries of earlier blocks. */
@@ -184,11 +216,17 @@ public final class ChainCheck implements AutoCloseable {
                     "entries %d to %d are missing at the end", entries.lastIndex() + 1, chainEnd);
         }
         Contents contents = contents(block);
+        Map<Long, Link> links = file.readLinks(block);
         String differing = null;
         byte[] hash = hashBefore;
         for (long index = block.firstIndex(); index <= block.lastIndex(); index++) {
             Entry entry = read(index);
-            hash = hashes.next(hash, entry, contentDigest(block, contents, entry));
+            byte[] digest = contentDigest(block, contents, entry);
+            Link link = links.get(index);
+            hash =
+                    link == null
+                            ? hashes.next(hash, entry, digest)
+                            : follow(link, hash, block, entry);
             String kept = known.get(index);
             if (kept != null && differing == null) {
                 if (ChainHead.of(journal, index, hash).hash().equals(kept)) {
@@ -206,6 +244,21 @@ public final class ChainCheck implements AutoCloseable {
         if (differing != null) {
             throw new Misfit(differing);
         }
+    }
+
+    private byte[] follow(Link link, byte[] previous, ChainBlock block, Entry entry) throws Misfit {
+        if (!RemovedText.isIn(entry)) {
+            throw new Misfit(
+                    "entry %d has a text that was to be removed; the daemon does it within a minute",
+                    entry.index());
+        }
+        if (!Arrays.equals(hashes.seal(previous, entry), link.seal())) {
+            throw new Misfit(
+                    "entries %d to %d are not all as a redaction left them",
+                    block.firstIndex(), entry.index());
+        }
+        removedTextIndexes.add(entry.index());
+        return link.hash();
     }
 
     private String differing(long index) {

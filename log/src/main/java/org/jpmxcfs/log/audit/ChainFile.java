@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.util.FileTree;
@@ -19,7 +21,8 @@ import org.jpmxcfs.log.util.Sha256;
 /**
  * The files of a chain: {@code chain} with a header and its blocks, oldest first, {@code begun}
  * with its {@link ChainBeginning}, and for each block that a content was removed from a file with
- * the salts and digests of its entries.
+ * the salts and digests of its entries. If a text was removed, another file has the block's {@link
+ * Link}s: index (8 bytes), hash (32) and seal (32) of each.
  *
  * <p>The header: magic (4 bytes), format (4), identity of the journal (16), index before the first
  * block (8), hash of that entry (32). Numbers are big-endian.
@@ -35,6 +38,16 @@ final class ChainFile {
     /** For each entry of a block, the digest of its content if that was removed, else its salt. */
     record Contents(boolean[] isRemoved, byte[][] values) {
         static final int ENTRY_BYTES = 1 + Sha256.BYTES;
+    }
+
+    /**
+     * Continues the chain over an entry that has lost a text, so that its hash cannot be computed.
+     *
+     * @param hash of the entry as it was written
+     * @param seal see {@link EntryHash#seal}
+     */
+    record Link(byte[] hash, byte[] seal) {
+        static final int BYTES = Long.BYTES + 2 * Sha256.BYTES;
     }
 
     record Chain(UUID journal, long startIndex, byte[] startHash, List<ChainBlock> blocks) {
@@ -167,7 +180,36 @@ final class ChainFile {
         DurableFiles.replace(contentsOf(block.firstIndex()), out.array());
     }
 
+    private Path linksOf(ChainBlock block) {
+        return directory.resolve("%020d.links".formatted(block.firstIndex()));
+    }
+
+    /** The links of a block by the indexes of their entries; most blocks have none. */
+    Map<Long, Link> readLinks(ChainBlock block) throws IOException {
+        Map<Long, Link> links = new TreeMap<>();
+        if (block.isErased() && Files.exists(linksOf(block))) {
+            ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(linksOf(block)));
+            while (in.remaining() >= Link.BYTES) {
+                Link link = new Link(new byte[Sha256.BYTES], new byte[Sha256.BYTES]);
+                links.put(in.getLong(), link);
+                in.get(link.hash()).get(link.seal());
+            }
+        }
+        return links;
+    }
+
+    void writeLinks(ChainBlock block, Map<Long, Link> links) throws IOException {
+        if (links.isEmpty()) {
+            Files.deleteIfExists(linksOf(block));
+            return;
+        }
+        ByteBuffer out = ByteBuffer.allocate(links.size() * Link.BYTES);
+        links.forEach((index, link) -> out.putLong(index).put(link.hash()).put(link.seal()));
+        DurableFiles.replace(linksOf(block), out.array());
+    }
+
     void deleteContents(ChainBlock block) throws IOException {
+        Files.deleteIfExists(linksOf(block));
         Files.deleteIfExists(contentsOf(block.firstIndex()));
     }
 }

@@ -34,6 +34,11 @@ final class EntryHash {
         return sha256.digest(contentDigest);
     }
 
+    /** Ties an entry that has lost a text, as it is now, to the hash before it. */
+    byte[] seal(byte[] previous, Entry entry) {
+        return next(previous, entry, contentDigest(new byte[0], entry));
+    }
+
     private void encode(Entry entry) {
         try {
             EntryCodec.encode(entry, encoded.clear());

@@ -20,6 +20,7 @@ import org.jpmxcfs.log.audit.ChainCheck.Result;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -262,6 +263,41 @@ class AuditChainTest {
         assertTrue(fault.contains("has a content that was to be removed"), fault);
     }
 
+    @Test
+    void shouldFitAfterARequestWasRemovedAndStillFindChanges() throws Exception {
+        // given
+        ChainHead known = write();
+        TreeSet<Long> secret = new TreeSet<>(List.of(SECRET_INDEX));
+        UnaryOperator<Entry> removal =
+                entry -> entry.index() == SECRET_INDEX ? requested(entry, "set <***>") : entry;
+        try (ChronicleJournal journal = open()) {
+            // when the daemon stops before it has rewritten the journal
+            advance(journal).remove(journal, new TreeSet<>(), removal, secret);
+        }
+        assertTrue(verify().fault().orElseThrow().contains("has a text that was to be removed"));
+        try (ChronicleJournal journal = open()) {
+            advance(journal).remove(journal, new TreeSet<>(), removal, secret);
+        }
+        forge(removal);
+        // then
+        Result result = verify(0, List.of(known));
+        assertEquals(Optional.empty(), result.fault());
+        assertEquals(List.of(SECRET_INDEX), result.removedTextIndexes());
+        assertEquals(known.index(), result.knownIndex());
+        // and its content is still checked, until that is removed, too
+        forge(
+                entry ->
+                        entry.index() == SECRET_INDEX
+                                ? removal.apply(secret(SECRET_INDEX, "lion!"))
+                                : entry);
+        assertTrue(verify().fault().orElseThrow().contains("not all as a redaction left them"));
+        try (ChronicleJournal journal = open()) {
+            advance(journal).removeContents(journal, secret);
+        }
+        forge(entry -> entry.index() == SECRET_INDEX ? RemovedContent.removeFrom(entry) : entry);
+        assertEquals(Optional.empty(), verify(0, List.of(known)).fault());
+    }
+
     /** Some segments that have ended, with their chain. */
     private ChainHead write() throws IOException {
         for (Path file : segments()) {
@@ -309,7 +345,13 @@ class AuditChainTest {
 
     private static Entry secret(long index, String text) {
         byte[] data = text.getBytes(StandardCharsets.UTF_8);
-        return new Entry(index, 0, 0, 0, 0, new Mutation.Write(Location.of("f"), 0, data));
+        Entry write = new Entry(index, 0, 0, 0, 0, new Mutation.Write(Location.of("f"), 0, data));
+        return requested(write, "set tiger");
+    }
+
+    private static Entry requested(Entry entry, String request) {
+        Author by = new Author(0, 0, 7, "pvedaemon", "alice@pve", request);
+        return new Entry(entry.index(), 0, 0, 0, 0, by, entry.mutation());
     }
 
     private AuditChain advance(ChronicleJournal journal) throws IOException {

@@ -51,6 +51,7 @@ public final class HistoryIndexer {
     private final int frequentMin;
     private final int fileBytesMax;
     private long seenTo = Long.MIN_VALUE; // entries up to here need not be checked again
+    private Path newest; // file of the index when it was last looked at; null if there was none
     private long endedTo; // last entry of the segments that have ended
 
     /** Prepares an index; its directory is created when it is needed. */
@@ -78,7 +79,10 @@ public final class HistoryIndexer {
 
     /** Whether {@link #advance} may have something to do, with this last final entry. */
     public boolean isDue(long lastIndex) {
-        return seenTo == Long.MIN_VALUE || endedTo > seenTo || lastIndex - seenTo >= entriesMin;
+        return seenTo == Long.MIN_VALUE
+                || endedTo > seenTo
+                || lastIndex - seenTo >= entriesMin
+                || (newest != null && Files.notExists(newest));
     }
 
     /**
@@ -91,6 +95,7 @@ public final class HistoryIndexer {
         }
         try (Timeline timeline = Timeline.open(entries, journalId, base, directory)) {
             long through = timeline.historyIndex().through();
+            newest = through == 0 ? null : file(through, HistoryIndex.PARTS);
             if (deleteIf(index -> index > through)) {
                 return true; // it was of another version, or of entries that were truncated
             }
@@ -123,6 +128,13 @@ public final class HistoryIndexer {
     /** Deletes files that only cover entries up to the base. */
     public void drop(long baseIndex) throws IOException {
         deleteIf(index -> index <= baseIndex);
+    }
+
+    /** Deletes the whole index, which holds requests and log lines. Its indexer builds it again. */
+    public void dropAll() throws IOException {
+        if (deleteIf(index -> true)) {
+            DurableFiles.sync(directory);
+        }
     }
 
     private boolean deleteIf(LongPredicate condition) throws IOException {

@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.history;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -92,6 +93,20 @@ public record LateAuthor(
     /** The text of a line of the cluster log, for somebody who may not know addresses. */
     public static String withoutClient(String text) {
         return CLIENT.matcher(text).replaceFirst("");
+    }
+
+    /** Edits the text of a line; of a late author's line, only the request in it. */
+    public static String editText(String tag, String text, UnaryOperator<String> edit) {
+        Matcher range = TEXT.matcher(text);
+        if (Stream.of(Source.values()).noneMatch(source -> source.tag.equals(tag))
+                || !range.matches()) {
+            return edit.apply(text);
+        }
+        int start = text.length() - withoutClient(text).length();
+        int end = Math.max(start, range.start(1) - " (entries ".length());
+        return text.substring(0, start)
+                + edit.apply(text.substring(start, end))
+                + text.substring(end);
     }
 
     /** The same author at an address. */

@@ -5,12 +5,16 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.materializer.views.LogLine;
 
-/** Removes contents of files from the state that a journal begins with. */
+/** Removes contents of files and texts of log lines from the state that a journal begins with. */
 public final class ContentRemoval {
     private static final String SUFFIX = ".removing";
 
@@ -21,19 +25,30 @@ public final class ContentRemoval {
      * may be missing, is replaced in one step, and only if it has one of them.
      */
     public static boolean run(Path base, Map<Long, Set<Long>> versions) throws StoreException {
+        return run(base, versions, UnaryOperator.identity());
+    }
+
+    /** The same, and edits the lines of its cluster log. */
+    public static boolean run(Path base, Map<Long, Set<Long>> versions, UnaryOperator<LogLine> edit)
+            throws StoreException {
         if (!base.toFile().exists()) {
             return false;
         }
         Map<Long, Integer> sizes =
                 SqliteConnections.read(base, connection -> find(connection, versions));
-        if (sizes.isEmpty()) {
+        List<LogLine> lines =
+                SqliteConnections.read(base, connection -> StoredLog.after(-1, connection)).stream()
+                        .filter(line -> !edit.apply(line).equals(line))
+                        .map(edit)
+                        .toList();
+        if (sizes.isEmpty() && lines.isEmpty()) {
             return false;
         }
         Path copy = DatabaseFiles.beside(base, SUFFIX);
         DatabaseFiles.delete(copy);
         try {
             Backups.copyWhole(base, copy);
-            SqliteConnections.change(copy, connection -> remove(connection, sizes));
+            SqliteConnections.change(copy, connection -> remove(connection, sizes, lines));
             Backups.copyWhole(copy, base); // leaves out what was deleted
         } finally {
             DatabaseFiles.delete(copy);
@@ -62,7 +77,7 @@ public final class ContentRemoval {
         return sizes;
     }
 
-    private static void remove(Connection connection, Map<Long, Integer> sizes)
+    private static void remove(Connection connection, Map<Long, Integer> sizes, List<LogLine> lines)
             throws SQLException {
         RowSum sums = new RowSum();
         SqliteConnections.begin(connection);
@@ -75,6 +90,13 @@ public final class ContentRemoval {
                     "UPDATE jpmxcfs_sums SET sum = (sum & ~4294967295) | ? WHERE inode = ?",
                     sums.content(data),
                     file.getKey());
+        }
+        for (LogLine line : lines) {
+            SqliteConnections.execute(
+                    connection,
+                    "UPDATE jpmxcfs_log SET text = ? WHERE uid = ?",
+                    Names.toBytes(line.text()),
+                    line.uid());
         }
         SqliteConnections.commit(connection);
     }

@@ -8,6 +8,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.RemovedText;
 import org.jpmxcfs.log.model.Transfer;
 
 /**
@@ -40,7 +41,10 @@ final class RollingChecksum {
         }
         byte[] content = RemovedContent.contentOf(entry);
         // A single character of that kind ends text files of DOS.
-        boolean isRemoved = content.length > 1 && RemovedContent.isAll(content);
+        boolean isRemoved =
+                (content.length > 1 && RemovedContent.isAll(content))
+                        || (entry.mutation() instanceof Mutation.LogMessage line
+                                && RemovedText.isIn(line.text()));
         if (value == Tree.UNKNOWN_CHECKSUM || isRemoved) {
             value = Tree.UNKNOWN_CHECKSUM;
             return;

@@ -3,6 +3,7 @@ package org.jpmxcfs.materializer.tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
@@ -14,6 +15,7 @@ import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.materializer.views.Guest;
 import org.jpmxcfs.materializer.views.Guests;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * The replicated state of a cluster: a deterministic function of the journal's entries. The same
@@ -312,6 +314,11 @@ public final class Tree {
 
     public ClusterLog clusterLog() {
         return views.clusterLog();
+    }
+
+    /** Edits the lines of the cluster log, which are then stored again. <em>Writer.</em> */
+    public void editLog(UnaryOperator<LogLine> edit) {
+        views.clusterLog().edit(edit).forEach(pending::logged);
     }
 
     public LockTable locks() {

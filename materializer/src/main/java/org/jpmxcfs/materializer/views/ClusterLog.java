@@ -3,6 +3,7 @@ package org.jpmxcfs.materializer.views;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 
@@ -45,6 +46,12 @@ public final class ClusterLog {
                         message.text());
         restore(line);
         return line;
+    }
+
+    /** Replaces each line by its edited form, and returns all lines, the oldest first. */
+    public List<LogLine> edit(UnaryOperator<LogLine> edit) {
+        lines.replaceAll((uid, line) -> edit.apply(line));
+        return List.copyOf(lines.values());
     }
 
     /** Adds a stored line, whose number must be higher than all before. */

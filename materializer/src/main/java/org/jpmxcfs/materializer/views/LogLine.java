@@ -20,4 +20,8 @@ public record LogLine(
     /** The names of the priorities, 0 first. */
     public static final List<String> PRIORITIES =
             List.of("emerg", "alert", "crit", "err", "warning", "notice", "info", "debug");
+
+    public LogLine withText(String other) {
+        return new LogLine(uid, index, timeSeconds, priority, pid, node, user, tag, other);
+    }
 }

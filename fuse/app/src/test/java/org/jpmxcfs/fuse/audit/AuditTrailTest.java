@@ -31,6 +31,7 @@ import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
@@ -510,7 +511,7 @@ class AuditTrailTest {
         assertTrue(both.err().contains("was rewritten"), both.err());
     }
 
-    private static AuditTrail trail(StoredNode node, StatusEntries entries) {
+    static AuditTrail trail(StoredNode node, StatusEntries entries) {
         return trail("a", node, entries);
     }
 
@@ -521,7 +522,8 @@ class AuditTrailTest {
                         node.data().path().resolve("replaced"),
                         name,
                         node.journal,
-                        node.materializer);
+                        node.materializer,
+                        Disclosure.HARMLESS::shownLength);
         trail.use(node(node, entries));
         return trail;
     }

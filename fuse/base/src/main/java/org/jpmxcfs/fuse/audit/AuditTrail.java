@@ -1,20 +1,24 @@
 package org.jpmxcfs.fuse.audit;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.jpmxcfs.fuse.audit.KnownHashes.Known;
 import org.jpmxcfs.fuse.audit.KnownHashes.News;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -24,6 +28,7 @@ import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.TreeListener;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.broadcast.StatusRefusal;
 import org.slf4j.Logger;
@@ -56,6 +61,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     private final String nodeName;
     private final ChronicleJournal journal;
     private final Materializer materializer;
+    private final ToIntFunction<String> harmlessLength;
     private final BackgroundTask task =
             new BackgroundTask(
                     "audit",
@@ -76,15 +82,23 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     private final Set<String> awaited = new HashSet<>(); // redactions that await a segment's end
     private boolean isEarly = true; // nodes that started together publish their first hashes
     private Redactions redactions; // null before the start
+    private volatile TextRemoval removedTexts = new TextRemoval(List.of()); // never added to
     private volatile Node node; // null before the start
 
-    /** Commands keep files that they replace at {@code replaced}, with the time appended. */
+    /**
+     * Prepares the trail of a node.
+     *
+     * @param replaced where commands keep files that they replace, with the time appended
+     * @param harmlessLength how many characters of a request come before its first free text
+     */
     public AuditTrail(
             DataDirectory data,
             Path replaced,
             String nodeName,
             ChronicleJournal journal,
-            Materializer materializer) {
+            Materializer materializer,
+            ToIntFunction<String> harmlessLength) {
+        this.harmlessLength = harmlessLength;
         this.data = data;
         this.replaced = replaced;
         this.nodeName = nodeName;
@@ -102,6 +116,11 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     public AuditTrail start(Node served) {
         use(served);
+        try {
+            removedTexts = RedactedEntries.of(data).texts();
+        } catch (IOException e) {
+            LOG.debug("the redactions are read again at the first run", e);
+        }
         task.startAfter(FIRST_RUN_NANOS);
         return this;
     }
@@ -140,9 +159,15 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
 
     // --- redactions -----------------------------------------------------------------------------
 
+    /** Redacts a line of the log that a Corosync cluster shares, which no node can rewrite. */
+    public LogLine redacted(LogLine line) {
+        return removedTexts.from(line);
+    }
+
     /** Carries out what is due; false if the present segment has to end first. */
     boolean redact() throws IOException {
         RedactedEntries done = RedactedEntries.of(data);
+        removedTexts = done.texts();
         List<Redaction> due =
                 redactions.all().stream().filter(redaction -> !done.has(redaction)).toList();
         if (due.isEmpty()) {
@@ -162,10 +187,14 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         }
         advance();
         for (Redaction redaction : due) {
-            Optional<SortedSet<Long>> removed =
-                    new RedactionRun(redaction)
-                            .run(data, journal, materializer, chain, this::restAsLong);
-            if (removed.isEmpty()) {
+            RedactionRun run = new RedactionRun(redaction, harmlessLength);
+            RedactionRun.Result result =
+                    run.run(data, journal, materializer, chain, this::restAsLong);
+            if (result == RedactionRun.Result.TOO_EARLY) {
+                awaited.remove(redaction.id());
+                return false;
+            }
+            if (result == RedactionRun.Result.INTERRUPTED) {
                 if (task.isStopped()) {
                     return true;
                 }
@@ -176,12 +205,18 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             materializer.flush();
             materializer.store().eraseRemnants();
             deleteKept(redaction);
+            forgetMailedFindings();
             DerivedDatabase.delete(data.view()); // it is built again from what is left
-            done.add(redaction, removed.get());
+            if (run.hasLaterText(journal)) {
+                awaited.remove(redaction.id());
+                return false;
+            }
+            done.add(redaction, run.indexes(), run.texts());
+            removedTexts = done.texts();
             LOG.info(
                     "contents of {} were removed from the history: {}",
                     redaction.path(),
-                    Plural.of(removed.get().size(), "entry"));
+                    Plural.of(run.indexes().size(), "entry"));
         }
         return true;
     }
@@ -192,6 +227,20 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         Instant to = Instant.ofEpochMilli(redaction.toMillis());
         for (String path : redaction.paths()) {
             DatedCopy.delete(replaced, DatedCopy.TREE.resolve(path), from, to);
+        }
+    }
+
+    /** They quote malformed lines. The next daily mail repeats those that still exist. */
+    private void forgetMailedFindings() throws IOException {
+        JsonNode mailed;
+        try {
+            mailed = StatusJson.parse(Files.readAllBytes(data.dailyMail()));
+        } catch (IOException missingOrDamaged) {
+            Files.deleteIfExists(data.dailyMail());
+            return;
+        }
+        if (mailed instanceof ObjectNode fields && fields.remove("findings") != null) {
+            DurableFiles.replace(data.dailyMail(), StatusJson.bytes(fields));
         }
     }
 

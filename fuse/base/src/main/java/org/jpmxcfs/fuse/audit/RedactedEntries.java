@@ -24,9 +24,19 @@ public final class RedactedEntries {
     private final Path file;
     private final List<Redacted> all;
 
-    /** A {@link Redaction} that was carried out, with the entries that have no content any more. */
+    /**
+     * A {@link Redaction} that was carried out, with the entries that have no content any more.
+     *
+     * @param texts null if an older version has done it, which removes contents only
+     */
     public record Redacted(
-            String id, String path, String user, String node, long timeMillis, List<Long> indexes) {
+            String id,
+            String path,
+            String user,
+            String node,
+            long timeMillis,
+            List<Long> indexes,
+            List<TextRemoval.Text> texts) {
         public Redacted {
             indexes = indexes == null ? List.of() : List.copyOf(indexes);
         }
@@ -54,7 +64,18 @@ public final class RedactedEntries {
     }
 
     public boolean has(Redaction redaction) {
-        return all.stream().anyMatch(redacted -> redacted.id().equals(redaction.id()));
+        return all.stream()
+                .filter(redacted -> redacted.id().equals(redaction.id()))
+                .anyMatch(redacted -> redacted.texts() != null || redaction.texts() == null);
+    }
+
+    /** The removal of the texts of all of them. */
+    public TextRemoval texts() {
+        return new TextRemoval(
+                all.stream()
+                        .filter(redacted -> redacted.texts() != null)
+                        .flatMap(redacted -> redacted.texts().stream())
+                        .toList());
     }
 
     /** By the index of each change that has lost its content, as a history lists it. */
@@ -72,7 +93,7 @@ public final class RedactedEntries {
         return found;
     }
 
-    void add(Redaction redaction, Collection<Long> indexes) throws IOException {
+    void add(Redaction redaction, Collection<Long> indexes, TextRemoval texts) throws IOException {
         all.add(
                 new Redacted(
                         redaction.id(),
@@ -80,7 +101,8 @@ public final class RedactedEntries {
                         redaction.user(),
                         redaction.node(),
                         redaction.timeMillis(),
-                        List.copyOf(indexes)));
+                        List.copyOf(indexes),
+                        texts.texts()));
         DurableFiles.replace(file, StatusJson.bytes(new Stored(all)));
     }
 }

@@ -22,6 +22,8 @@ import org.jpmxcfs.materializer.history.AtomicWrites;
  * @param fromVersion version of the tree with the first of the contents
  * @param toVersion version of the tree in which the last one was replaced
  * @param files versions of the file with one of the contents
+ * @param texts requests and log lines that lose their ends, beside the requests of the writes; null
+ *     if an older version made it, which removes contents only
  */
 public record Redaction(
         int format,
@@ -35,7 +37,8 @@ public record Redaction(
         long fromVersion,
         long toVersion,
         List<Write> writes,
-        List<FileVersion> files) {
+        List<FileVersion> files,
+        List<TextRemoval.Text> texts) {
     public static final int FORMAT = 1;
 
     /** The clocks of nodes may differ by this. */
@@ -44,6 +47,7 @@ public record Redaction(
     public Redaction {
         writes = writes == null ? List.of() : List.copyOf(writes);
         files = files == null ? List.of() : List.copyOf(files);
+        texts = texts == null ? null : List.copyOf(texts);
     }
 
     /** The files that have lost a content, as text. */
@@ -68,6 +72,16 @@ public record Redaction(
                     write.offset(),
                     write.data().length);
         }
+
+        /**
+         * This write as it is compared with an entry. Beside Corosync, which gives no request ids,
+         * nodes agree only on the second: each observer adds the milliseconds of its own clock.
+         */
+        private Write comparedWith(Entry entry) {
+            boolean isOfCorosync = entry.origin() != 0 && entry.requestId() == 0;
+            long millis = isOfCorosync ? Math.floorDiv(timeMillis, 1_000) * 1_000 : timeMillis;
+            return new Write(origin, millis, base, path, offset, length);
+        }
     }
 
     /** A file as of one version of the tree; the same on all nodes. */
@@ -78,12 +92,22 @@ public record Redaction(
      * when it came in; then they are searched from their beginning.
      */
     long sinceMillis() {
-        return fromMillis > Math.min(toMillis, timeMillis) ? 0 : fromMillis - CLOCKS_APART_MILLIS;
+        long first = fromMillis;
+        for (TextRemoval.Text text : texts == null ? List.<TextRemoval.Text>of() : texts) {
+            first = Math.min(first, text.timeMillis());
+        }
+        return fromMillis > Math.min(toMillis, timeMillis) ? 0 : first - CLOCKS_APART_MILLIS;
     }
 
     public boolean isIn(Entry entry) {
         if (entry.mutation() instanceof Mutation.Write write) {
-            return writes.contains(Write.of(entry, write));
+            if (texts == null) { // an older version has not checked that seconds tell writes apart
+                return writes.contains(Write.of(entry, write));
+            }
+            Write stored = Write.of(entry, write).comparedWith(entry);
+            return writes.stream()
+                    .filter(one -> one.length() == stored.length()) // most differ, and it is fast
+                    .anyMatch(one -> one.comparedWith(entry).equals(stored));
         }
         return entry.mutation() instanceof Transfer.Row row
                 && files.contains(new FileVersion(row.inode(), row.version()));

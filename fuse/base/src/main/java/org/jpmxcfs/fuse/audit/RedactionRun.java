@@ -5,98 +5,186 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 
 import java.io.IOException;
-import java.util.Optional;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.ToIntFunction;
 import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.HistoryIndexer;
+import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.ContentRemoval;
 
 /**
- * Removes contents from the ended segments of this node's journal, and from the state that it
- * begins with. After a crash it can be run again.
+ * Removes contents and texts from the ended segments of this node's journal, and from all that was
+ * derived from them. After a crash it can be run again.
  */
 final class RedactionRun {
     private static final int ENTRIES_AT_ONCE = 4 << 10;
 
     private final Redaction redaction;
+    private final ToIntFunction<String> harmlessLength;
+    private final TextRemoval texts;
+    private final SortedSet<Long> ofContents = new TreeSet<>(); // entries that lose their content
+    private final SortedSet<Long> ofTexts = new TreeSet<>();
+    private long readIndex; // the last entry that the run has read
     private boolean isTransferTouched; // of the transfer that is being read
 
-    RedactionRun(Redaction redaction) {
-        this.redaction = redaction;
+    enum Result {
+        DONE,
+        /** An entry of the present segment has one of the texts, so that has to end first. */
+        TOO_EARLY,
+        /** The node is stopping, or the disk has no space. */
+        INTERRUPTED
     }
 
-    /**
-     * Returns the entries without content now; empty if it was stopped, or the disk has no space.
-     */
-    Optional<SortedSet<Long>> run(
+    RedactionRun(Redaction redaction, ToIntFunction<String> harmlessLength) {
+        this.redaction = redaction;
+        this.harmlessLength = harmlessLength;
+        this.texts = new TextRemoval(redaction.texts() == null ? List.of() : redaction.texts());
+    }
+
+    /** The entries without content after the run. */
+    SortedSet<Long> indexes() {
+        return ofContents;
+    }
+
+    TextRemoval texts() {
+        return texts;
+    }
+
+    Result run(
             DataDirectory data,
             ChronicleJournal journal,
             Materializer materializer,
             AuditChain chain,
             LongPredicate pace)
             throws IOException {
+        List<JournalStat.SegmentStat> segments = journal.stat().segments();
+        long presentSegmentIndex = segments.get(segments.size() - 1).firstIndex();
         // Retention drops no entries while this is open, so all of them can be read.
         try (ReadOnlyJournal held = ReadOnlyJournal.open(data.journal())) {
             EntrySource entries = held.snapshot();
+            readIndex = entries.lastIndex();
             long sinceMillis = redaction.sinceMillis();
-            SortedSet<Long> indexes = new TreeSet<>();
-            if (!find(entries, journal.firstIndexSince(sinceMillis), indexes, pace)) {
-                return Optional.empty();
+            long first = journal.firstIndexSince(sinceMillis);
+            // Two passes, because a log line comes before the write that identifies it.
+            if (!read(entries, first, this::findContent, pace)
+                    || (hasTexts() && !read(entries, first, this::findText, pace))) {
+                return Result.INTERRUPTED;
             }
-            if (!indexes.isEmpty()) {
-                chain.removeContents(entries, indexes);
+            if (!ofTexts.tailSet(presentSegmentIndex).isEmpty()) {
+                return Result.TOO_EARLY;
             }
-            boolean isDone =
-                    journal.rewrite(
-                            sinceMillis,
-                            entry ->
-                                    indexes.contains(entry.index()) || redaction.isIn(entry)
-                                            ? RemovedContent.removeFrom(entry)
-                                            : entry,
-                            pace);
-            removeFromBase(data, materializer);
-            return isDone ? Optional.of(indexes) : Optional.empty();
+            if (!ofContents.isEmpty() || !ofTexts.isEmpty()) {
+                chain.remove(entries, ofContents, texts::from, ofTexts);
+            }
+            boolean isDone = journal.rewrite(sinceMillis, this::edit, pace);
+            removeFromStates(data, materializer);
+            return isDone ? Result.DONE : Result.INTERRUPTED;
         }
     }
 
-    private void removeFromBase(DataDirectory data, Materializer materializer) throws IOException {
+    /** Whether one of the texts has entered since the run began: observers copy log lines late. */
+    boolean hasLaterText(ChronicleJournal journal) throws IOException {
+        if (hasTexts() && journal.lastIndex() > readIndex) {
+            read(
+                    journal.snapshot(journal.lastIndex()),
+                    readIndex + 1,
+                    this::findText,
+                    nanos -> true);
+        }
+        return !ofTexts.tailSet(readIndex + 1).isEmpty();
+    }
+
+    private boolean hasTexts() {
+        return !texts.texts().isEmpty();
+    }
+
+    private Entry edit(Entry entry) {
+        Entry left = ofTexts.contains(entry.index()) ? texts.from(entry) : entry;
+        return ofContents.contains(entry.index()) || redaction.isIn(entry)
+                ? RemovedContent.removeFrom(left)
+                : left;
+    }
+
+    /**
+     * Each state has the cluster log of its time: the present one, the base, those of the index.
+     */
+    private void removeFromStates(DataDirectory data, Materializer materializer)
+            throws IOException {
         materializer.baseLock().lock();
         try {
+            if (hasTexts()) {
+                materializer.editLog(texts::from);
+                new HistoryIndexer(data.journal(), data.base()).dropAll();
+            }
             ContentRemoval.run(
                     data.base(),
                     redaction.files().stream()
                             .collect(
                                     groupingBy(
                                             FileVersion::inode,
-                                            mapping(FileVersion::version, toSet()))));
+                                            mapping(FileVersion::version, toSet()))),
+                    texts::from);
         } finally {
             materializer.baseLock().unlock();
         }
     }
 
-    /** Finds entries with a content, or a digest of a tree that had one. False if interrupted. */
-    private boolean find(EntrySource journal, long first, SortedSet<Long> found, LongPredicate pace)
+    /**
+     * Notes an entry with a content, or a digest of a tree that had one. The request behind a
+     * content is noted, too: in a Corosync cluster, only its own node has all of it.
+     */
+    private void findContent(Entry entry) {
+        boolean hasContent = redaction.isIn(entry);
+        if (hasContent || endsTouchedTransfer(entry)) {
+            ofContents.add(entry.index());
+        }
+        if (redaction.texts() != null
+                && (hasContent || LateAuthor.of(entry).filter(this::namesContent).isPresent())) {
+            String request = entry.by().apiRequest();
+            texts.add(
+                    entry.by().pid(),
+                    entry.timeMillis(),
+                    request,
+                    harmlessLength.applyAsInt(request));
+        }
+    }
+
+    private boolean namesContent(LateAuthor late) {
+        SortedSet<Long> later = ofContents.tailSet(late.firstIndex());
+        return !later.isEmpty() && later.first() <= late.lastIndex();
+    }
+
+    private void findText(Entry entry) {
+        if (!texts.from(entry).equals(entry)) {
+            ofTexts.add(entry.index());
+        }
+    }
+
+    /** Returns false if it was interrupted. */
+    private static boolean read(
+            EntrySource journal, long first, Consumer<Entry> receiver, LongPredicate pace)
             throws IOException {
         long last = journal.lastIndex();
         long startNanos = System.nanoTime();
         try (JournalReader reader = journal.reader(first, null)) {
             for (long index = first; index <= last; index++) {
-                Entry entry = reader.next();
-                if (redaction.isIn(entry) || endsTouchedTransfer(entry)) {
-                    found.add(index);
-                }
+                receiver.accept(reader.next());
                 if (index % ENTRIES_AT_ONCE == 0) {
                     if (!pace.test(System.nanoTime() - startNanos)) {
                         return false;

@@ -1,7 +1,11 @@
 package org.jpmxcfs.fuse.data;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
@@ -113,6 +117,15 @@ public record DataDirectory(Path path) {
     /** The limits of the history that were last in force; missing for the default ones. */
     Path historyLimits() {
         return path.resolve("history-limits");
+    }
+
+    /** Dated copies of trees and journals, and stray files: they are kept as they were found. */
+    public List<Path> keptCopies() throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.filter(file -> DatedCopy.isOne(file) || file.equals(stray()))
+                    .sorted()
+                    .toList();
+        }
     }
 
     /** What was found in the bare mount point. */

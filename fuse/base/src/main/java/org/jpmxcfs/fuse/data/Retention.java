@@ -478,7 +478,13 @@ public final class Retention implements AutoCloseable {
                     || DiskLimits.of(data).derivedBytesMax() == 0) {
                 return false;
             }
-            return indexing.advance(journal.snapshot(last), journal.id());
+            // A redaction deletes the index under this lock: no part of former entries may follow.
+            materializer.baseLock().lock();
+            try {
+                return indexing.advance(journal.snapshot(last), journal.id());
+            } finally {
+                materializer.baseLock().unlock();
+            }
         } catch (IOException | RuntimeException e) {
             LOG.debug("the index of the history was not brought on", e);
             return false;

@@ -36,9 +36,26 @@ class RedactionTest {
         assertEquals(NOW - YEAR - TimeUnit.DAYS.toMillis(1), redaction.sinceMillis());
     }
 
+    @Test
+    void shouldFindAWriteThatAnotherObserverHasSeenInTheSameSecond() {
+        // given
+        Redaction ofObserver = redaction(observed(NOW + 120), NOW + 5_000);
+        Redaction ofRaft = redaction(write(NOW + 120), NOW + 5_000);
+
+        // when, then
+        assertTrue(ofObserver.isIn(observed(NOW + 135)));
+        assertTrue(ofObserver.isIn(observed(NOW)));
+        assertFalse(ofObserver.isIn(observed(NOW + 1_120)));
+        assertFalse(ofRaft.isIn(write(NOW + 135)));
+    }
+
+    private static Entry observed(long timeMillis) {
+        return new Entry(9, 0, 1, 0, timeMillis, write(timeMillis).mutation());
+    }
+
     private static Entry write(long timeMillis) {
         Mutation write = new Mutation.Write(Location.of("storage.cfg"), 0, new byte[] {1});
-        return new Entry(7, 1, 1, 0, timeMillis, write);
+        return new Entry(7, 1, 1, 3, timeMillis, write);
     }
 
     private static Redaction redaction(Entry entry, long replacedMillis) {
@@ -55,6 +72,7 @@ class RedactionTest {
                 3,
                 4,
                 List.of(write),
+                List.of(),
                 List.of());
     }
 }

@@ -140,7 +140,11 @@ public final class StoredNode implements AutoCloseable {
     }
 
     public void submit(Mutation mutation) {
-        Outcome outcome = sequencer.submit(mutation);
+        submit(mutation, Author.UNKNOWN);
+    }
+
+    public void submit(Mutation mutation, Author by) {
+        Outcome outcome = sequencer.submit(mutation, by);
         if (!outcome.isDone()) {
             throw new AssertionError(mutation + " was refused: " + outcome);
         }

@@ -253,7 +253,7 @@ final class NodeEngine extends NodePart
     /** At most so many lines of the cluster log, the newest first. */
     List<LogLine> newestLogLines(int count) {
         return ordering.log()
-                .map(lines -> lines.subList(0, Math.min(count, lines.size())))
+                .map(lines -> lines.stream().limit(count).map(storage.audit()::redacted).toList())
                 .orElseGet(() -> storage.tree().clusterLog().newest(count));
     }
 

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.past.ChangeBounds;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
@@ -156,7 +157,8 @@ final class NodeStorage extends NodePart {
                                 config.machine().stateDir().resolve("replaced"),
                                 Names.ofText(config.nodeName()),
                                 journal,
-                                materializer));
+                                materializer,
+                                Disclosure.HARMLESS::shownLength));
     }
 
     /** The tree of a member is changed without the others from here on. */
@@ -235,6 +237,10 @@ final class NodeStorage extends NodePart {
     }
 
     /** Deletes what is older than the history. */
+    AuditTrail audit() {
+        return audit;
+    }
+
     Retention retention() {
         return retention;
     }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,12 @@ class SettingsFileIT {
                     "OTHER=\"a # b\nNAME=c\"\nNAME=\"%s %s\"\n#NAME=--web\n");
 
     @TempDir private Path root;
+
+    /** The installed service has made its mount point immutable. */
+    @AfterEach
+    void releaseMountPoint() {
+        CommandRun.of("chattr", "-i", root.resolve(ServiceUnit.NAME + "/etc/pve").toString());
+    }
 
     private static List<byte[]> files() {
         List<String> texts =
@@ -106,7 +113,7 @@ class SettingsFileIT {
             Path system = Files.createDirectory(root.resolve(name));
             ServiceUnit unit = new ServiceUnit(system, name);
             String install =
-                    Daemon.launcher()
+                    Daemon.installLauncher()
                             + (name.equals(ServiceUnit.NAME)
                                             ? " service install --root=%s --with='%%s'"
                                             : " observe --install --root=%s %%s")

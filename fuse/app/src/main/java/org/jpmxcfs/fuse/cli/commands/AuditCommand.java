@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -215,6 +216,7 @@ public final class AuditCommand {
                 long lastIndex,
                 long newerEntries,
                 long removedContents,
+                List<Long> removedTextIndexes,
                 long knownElsewhereIndex,
                 Long replacedStateIndex,
                 Long beforeChainIndex,
@@ -240,6 +242,7 @@ public final class AuditCommand {
                     result.lastIndex(),
                     result.newerCount(),
                     result.removedCount(),
+                    result.removedTextIndexes(),
                     result.knownIndex(),
                     result.replacedIndex().orElse(null),
                     result.beginning().map(ChainBeginning::lastIndex).orElse(null),
@@ -273,6 +276,12 @@ public final class AuditCommand {
                         "Redacted: the content of %s.%n",
                         Plural.of(answer.removedContents, "entry"));
             }
+            if (!answer.removedTextIndexes.isEmpty()) {
+                out.printf(
+                        "Redacted: a part of the request or log line of %s, the last in entry %d. Later hashes do not confirm the entries up to there.%n",
+                        Plural.of(answer.removedTextIndexes.size(), "entry"),
+                        Collections.max(answer.removedTextIndexes));
+            }
             if (answer.replacedStateIndex != null) {
                 out.printf(
                         "This node took over the state of another one, up to entry %d: check there that it did join again.%n",
@@ -304,9 +313,17 @@ public final class AuditCommand {
             }
             if (answer.knownElsewhereIndex > 0) {
                 String nodes = String.join(", ", answer.nodesThatAgree);
+                String after =
+                        answer.removedTextIndexes.stream()
+                                .filter(index -> index <= answer.knownElsewhereIndex)
+                                .max(Long::compare)
+                                .map(index -> "after " + index + " ")
+                                .orElse("");
                 out.printf(
-                        "A hash kept elsewhere confirms the entries up to %d%s.%n",
-                        answer.knownElsewhereIndex, nodes.isEmpty() ? "" : " (" + nodes + ")");
+                        "A hash kept elsewhere confirms the entries %sup to %d%s.%n",
+                        after,
+                        answer.knownElsewhereIndex,
+                        nodes.isEmpty() ? "" : " (" + nodes + ")");
             }
             if (answer.hash != null) {
                 out.printf(

@@ -1,11 +1,13 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.audit.KnownHashes;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
@@ -25,6 +27,7 @@ import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Polling;
@@ -41,8 +44,8 @@ import picocli.CommandLine.Parameters;
             "Change the file first. Then every past version with the password loses its content; time,"
                     + " author and size stay. Name the password, or the change that brought it in: then"
                     + " these are the versions with a line that came in with it and is gone now. Copies"
-                    + " of the file in the tree lose it, too. Archives of 'jpmxcfs node backup', copies"
-                    + " of the database and nodes of pmxcfs keep it."
+                    + " of the file in the tree, recorded requests and lines of the cluster log lose it,"
+                    + " too. Proxmox's own logs, backups and nodes of pmxcfs keep it."
         },
         footer = {
             "  jpmxcfs history redact storage.cfg --text-file=-",
@@ -50,6 +53,15 @@ import picocli.CommandLine.Parameters;
         })
 public final class HistoryRedactCommand extends PrintingCommand {
     private static final Duration DONE_WITHIN = Duration.ofSeconds(60);
+
+    /** Where copies may be that a redaction does not reach. */
+    private static final List<String> ELSEWHERE =
+            List.of(
+                    "Proxmox's cluster log, which the nodes hold in memory",
+                    "the system log (journalctl), log servers, and mails that were sent",
+                    "Proxmox's logs of tasks and requests: /var/log/pve/tasks, /var/log/pveproxy",
+                    "backups of guests, archives of 'jpmxcfs node backup', and exports to git",
+                    "copies of config.db, and free space of the disk");
 
     @Parameters(paramLabel = "PATH", description = TreePath.FORMS + ".")
     private String path;
@@ -127,7 +139,9 @@ public final class HistoryRedactCommand extends PrintingCommand {
     }
 
     private static void printVersions(RedactionSearch.Found found, PrintWriter people) {
-        people.println("These versions lose their content:");
+        if (!found.versions().isEmpty()) {
+            people.println("These versions lose their content:");
+        }
         for (RedactionSearch.Version version : found.versions()) {
             people.println(
                     "  %s  entry %d  %s"
@@ -135,6 +149,18 @@ public final class HistoryRedactCommand extends PrintingCommand {
                                     Facts.timeOfMillis(version.timeMillis()),
                                     version.index(),
                                     Printable.path(version.path())));
+        }
+        if (!found.lines().isEmpty()) {
+            people.println("These requests and log lines lose their end:");
+        }
+        for (RedactionSearch.Line line : found.lines()) {
+            people.println(
+                    "  %s  entry %d  %s..."
+                            .formatted(
+                                    Facts.timeOfMillis(line.timeMillis()),
+                                    line.index(),
+                                    Printable.name(
+                                            Disclosure.WITHOUT_SECRETS.ofRequest(line.kept()))));
         }
         people.flush();
     }
@@ -148,40 +174,59 @@ public final class HistoryRedactCommand extends PrintingCommand {
         return SavedText.firstLine(Path.of(textFile));
     }
 
-    /** What is removed, or would be; {@code copies} lose it, too, and {@code holders} keep it. */
+    /**
+     * What is removed, or would be.
+     *
+     * @param texts the number of requests and log lines
+     * @param copies other files that lose it
+     * @param holders other files that keep it
+     * @param names paths and users that keep it in their names
+     */
     private record Answer(
             String path,
             long firstIndex,
             long lastIndex,
             int versions,
+            int texts,
             boolean dryRun,
             boolean done,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> copies,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> holders) {}
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> holders,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> names) {}
 
     private void print(
             TreePath treePath,
             RedactionSearch.Found found,
             boolean isDone,
             LiveMount mount,
-            List<String> ofPmxcfs) {
+            List<String> ofPmxcfs)
+            throws IOException {
+        List<String> elsewhere = new ArrayList<>(ELSEWHERE);
+        mount.data().keptCopies().forEach(copy -> elsewhere.add(copy.toString()));
         Answer answer =
                 new Answer(
                         Names.toText(treePath.name()),
                         found.firstIndex(),
                         found.lastIndex(),
                         found.versionCount(),
+                        found.lines().size(),
                         isDryRun,
                         isDone,
                         found.copies().stream().map(Names::toText).toList(),
-                        found.holders().stream().map(Names::toText).toList());
+                        found.holders().stream().map(Names::toText).toList(),
+                        found.names().stream().map(Names::toText).toList());
         if (json.isWanted()) {
-            out.println(StatusJson.tree(answer));
+            ObjectNode facts = StatusJson.tree(answer);
+            elsewhere.forEach(facts.putArray("notReached")::add);
+            out.println(facts);
             return;
         }
         Facts.print(answer, false, out);
         if (!found.holders().isEmpty()) {
             out.println("The holders still have it: change or delete them, then redact them, too.");
+        }
+        if (!found.names().isEmpty()) {
+            out.println("The names have it, too. Names cannot be removed from the history.");
         }
         if (isDryRun) {
             return;
@@ -193,9 +238,9 @@ public final class HistoryRedactCommand extends PrintingCommand {
                 mount.isObserved()
                         ? "Other observers of this cluster do the same."
                         : "The other nodes do the same as soon as they are up.");
-        out.println(
-                "It is still in archives of 'jpmxcfs node backup', in copies of the database, and"
-                        + " on nodes of pmxcfs: delete those, and change the password.");
+        out.println("A node with an older jpmxcfs may keep it until its upgrade.");
+        out.println("Change the password. These are out of reach, and may still have it:");
+        elsewhere.forEach(place -> out.println("  " + place));
         if (!ofPmxcfs.isEmpty()) {
             out.println(
                     String.join(", ", ofPmxcfs)

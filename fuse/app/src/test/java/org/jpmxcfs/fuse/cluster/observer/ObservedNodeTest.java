@@ -32,6 +32,7 @@ import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.sqlite.PeerDatabase;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeDifference;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,29 @@ class ObservedNodeTest {
         observer.close();
         node.close();
         peer.close();
+    }
+
+    @Test
+    void shouldNotCopyALogLineAgainThatWasRedacted() throws Exception {
+        // given
+        String line =
+                "{\"uid\": 1, \"time\": 1800000000, \"pri\": 6, \"tag\": \"pvedaemon\", \"pid\": 5, \"node\": \"node3\", \"user\": \"alice@pve\", \"msg\": \"%s\"},\n";
+        Path log = Files.writeString(mount.resolve(".clusterlog"), line.formatted("pw tiger"));
+        Until.holds("copied", () -> logTexts().contains("pw tiger"));
+        node.materializer.editLog(stored -> stored.withText("pw <***>"));
+
+        // when
+        Files.writeString(log, line.formatted("pw lions and more") + line.formatted("pw tiger"));
+
+        // then
+        Until.holds("copied", () -> logTexts().contains("pw lions and more"));
+        assertEquals(List.of("pw lions and more", "pw <***>"), logTexts());
+    }
+
+    private List<String> logTexts() {
+        return node.materializer.tree().clusterLog().newest(10).stream()
+                .map(LogLine::text)
+                .toList();
     }
 
     @Test

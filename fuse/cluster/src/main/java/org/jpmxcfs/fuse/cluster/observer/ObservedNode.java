@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
@@ -25,6 +26,7 @@ import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -213,8 +215,11 @@ public final class ObservedNode implements Ordering, Sequencer {
                         .map(PeerLog.Line::of)
                         .collect(Collectors.toSet());
         for (PeerLog.Line line : lines) {
-            if (!known.contains(line)) {
-                observed.append(line.seconds() * 1000, line.message(), Author.UNKNOWN);
+            if (!known.contains(line) && known.stream().noneMatch(line::isRedactedAs)) {
+                // It may have been redacted before it is copied.
+                Entry copy = new Entry(0, 0, 0, 0, line.seconds() * 1000, line.message());
+                Mutation left = RedactedEntries.of(data).texts().from(copy).mutation();
+                observed.append(copy.timeMillis(), left, Author.UNKNOWN);
             }
         }
     }

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedText;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.materializer.views.LogLine;
 
@@ -53,6 +54,19 @@ final class PeerLog {
                             line.user(),
                             line.tag(),
                             line.text()));
+        }
+
+        /**
+         * Whether a stored line is this one after a redaction; pmxcfs goes on showing all of it.
+         */
+        boolean isRedactedAs(Line stored) {
+            String left = stored.message.text();
+            return seconds == stored.seconds
+                    && message.pid() == stored.message.pid()
+                    && message.node().equals(stored.message.node())
+                    && left.equals(
+                            RemovedText.keeping(RemovedText.keptLength(left), message.text()))
+                    && RemovedText.isIn(left);
         }
     }
 

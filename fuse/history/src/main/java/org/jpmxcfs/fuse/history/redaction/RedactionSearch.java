@@ -8,11 +8,17 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.Redaction;
 import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
 import org.jpmxcfs.fuse.files.Printable;
@@ -22,6 +28,7 @@ import org.jpmxcfs.fuse.history.legacy.EditGrouping;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -36,6 +43,8 @@ import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.ClusterLog;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * Finds the past contents of a file that are to be removed: those that hold a text. A content that
@@ -43,7 +52,8 @@ import org.jpmxcfs.materializer.tree.Tree;
  *
  * <p>The same is done for copies: files beside it whose names contain its name, as editors and
  * interrupted programs leave them; any file that had all of the text; and the states that trials
- * have saved meanwhile. So the search replays the whole history.
+ * have saved meanwhile. Requests and log lines are searched, too. So the search replays the whole
+ * history.
  */
 public final class RedactionSearch {
     private static final int TEXT_CHARS_MIN = 4;
@@ -53,6 +63,10 @@ public final class RedactionSearch {
     private final Set<String> names; // that the file had
     private final Pattern beside; // these, and names that contain them in the same directory
     private final Sought sought;
+    private final List<Predicate<String>> tests; // of a content, one for each text
+    private final TextSearch texts;
+    private final List<LogLine> baseLines = new ArrayList<>();
+    private final Set<String> namesWithText = new TreeSet<>();
     private final Map<Long, Content> contents = new HashMap<>(); // present ones, by inode
     private final List<Content> replaced = new ArrayList<>(); // those to remove
     private final List<String> holders = new ArrayList<>(); // other files that hold it now
@@ -74,8 +88,10 @@ public final class RedactionSearch {
             return new Sought(Set.of(text), false, 0);
         }
 
-        private boolean isIn(String content, String text) {
-            return content.contains(text) && (!areLines || lines(content).contains(text));
+        private Predicate<String> testOf(String text) {
+            return areLines
+                    ? content -> content.contains(text) && lines(content).contains(text)
+                    : new EncodedText(text)::isIn;
         }
     }
 
@@ -85,6 +101,7 @@ public final class RedactionSearch {
      * @param firstIndex entry from which on the contents are removed
      * @param versionCount contents of the file that are removed
      * @param holders other files that still hold what was to be removed
+     * @param names paths and users with the text in their names, which cannot be removed
      */
     public record Found(
             long firstIndex,
@@ -93,7 +110,12 @@ public final class RedactionSearch {
             List<String> copies,
             List<String> holders,
             Redaction redaction,
-            List<Version> versions) {}
+            List<Version> versions,
+            List<Line> lines,
+            List<String> names) {}
+
+    /** A request or log line that loses its end: what stays of it, and its first entry. */
+    public record Line(String kept, long index, long timeMillis) {}
 
     /** A content that is removed, and the entry that completed it. */
     public record Version(String path, long index, long timeMillis) {}
@@ -105,6 +127,7 @@ public final class RedactionSearch {
         private final long firstVersion;
         private final List<Redaction.Write> writes = new ArrayList<>();
         private final List<FileVersion> files = new ArrayList<>();
+        private final Map<Author, Long> authors = new HashMap<>(); // with the time of a write
         private String path; // of the file, once it was found to hold a text; null before that
         private long lastIndex;
         private long endMillis;
@@ -128,6 +151,8 @@ public final class RedactionSearch {
                                 .map(RedactionSearch::patternBeside)
                                 .collect(Collectors.joining("|")));
         this.sought = sought;
+        this.tests = sought.texts.stream().map(sought::testOf).toList();
+        this.texts = TextSearch.of(sought);
     }
 
     /** Matches a file, and such as {@code .FILE.swp} beside it. */
@@ -198,7 +223,7 @@ public final class RedactionSearch {
     /**
      * Searches all past contents of a file and of all others.
      *
-     * @throws UserException if the present file still holds one, or no past one does
+     * @throws UserException if the present file still holds one, or nothing in the history does
      */
     public static Found of(
             OpenPast past,
@@ -242,6 +267,9 @@ public final class RedactionSearch {
             for (Attributes file : tree.entries()) {
                 look(tree, file, new Content(base, file.mtime() * 1_000, tree));
             }
+            baseLines.addAll(tree.clusterLog().newest(ClusterLog.LINES_MAX));
+            Collections.reverse(baseLines);
+            baseLines.forEach(texts::look);
             long count = timeline.lastIndex() - base;
             for (long i = 1; i <= count; i++) {
                 apply(replayer, tree);
@@ -271,11 +299,18 @@ public final class RedactionSearch {
     }
 
     private Found found(String user, String node) throws IOException {
-        if (replaced.isEmpty()) {
-            throw new UserException(
-                    Printable.path(path) + ": no past version here or elsewhere holds this text");
+        selectTexts();
+        listTexts();
+        if (replaced.isEmpty() && texts.lines().isEmpty()) {
+            throw nothingFound();
         }
-        requireDistinct(replaced.stream().flatMap(content -> content.writes.stream()).toList());
+        LongSummaryStatistics indexes =
+                (replaced.isEmpty()
+                                ? texts.lines().stream().mapToLong(Line::index)
+                                : replaced.stream()
+                                        .flatMapToLong(
+                                                c -> LongStream.of(c.firstIndex, c.lastIndex)))
+                        .summaryStatistics();
         List<String> files =
                 replaced.stream().map(content -> AtomicWrites.targetOf(content.path)).toList();
         Redaction redaction =
@@ -286,15 +321,17 @@ public final class RedactionSearch {
                         user,
                         node,
                         System.currentTimeMillis(),
-                        replaced.stream().mapToLong(c -> c.firstMillis).min().orElseThrow(),
-                        replaced.stream().mapToLong(c -> c.endMillis).max().orElseThrow(),
-                        replaced.stream().mapToLong(c -> c.firstVersion).min().orElseThrow(),
-                        replaced.stream().mapToLong(c -> c.endVersion).max().orElseThrow(),
+                        replaced.stream().mapToLong(c -> c.firstMillis).min().orElse(0),
+                        replaced.stream().mapToLong(c -> c.endMillis).max().orElse(0),
+                        replaced.stream().mapToLong(c -> c.firstVersion).min().orElse(-1),
+                        replaced.stream().mapToLong(c -> c.endVersion).max().orElse(-1),
                         replaced.stream().flatMap(c -> c.writes.stream()).toList(),
-                        replaced.stream().flatMap(c -> c.files.stream()).toList());
+                        replaced.stream().flatMap(c -> c.files.stream()).toList(),
+                        texts.texts());
+        requireDistinct(redaction);
         return new Found(
-                replaced.stream().mapToLong(c -> c.firstIndex).min().orElseThrow(),
-                replaced.stream().mapToLong(c -> c.lastIndex).max().orElseThrow(),
+                indexes.getMin(),
+                indexes.getMax(),
                 (int) files.stream().filter(names::contains).count(),
                 files.stream().filter(file -> !names.contains(file)).distinct().toList(),
                 holders,
@@ -307,7 +344,44 @@ public final class RedactionSearch {
                                                 c.lastIndex,
                                                 c.firstMillis))
                         .sorted(Comparator.comparingLong(Version::index))
-                        .toList());
+                        .toList(),
+                texts.lines(),
+                List.copyOf(namesWithText));
+    }
+
+    /** The values of lines may be common, so they count only near a version that is removed. */
+    private void selectTexts() {
+        NavigableSet<Long> written = new TreeSet<>();
+        for (Content content : replaced) {
+            written.add(content.firstMillis);
+            content.writes.forEach(write -> written.add(write.timeMillis()));
+            content.authors.forEach(texts::selectRequest);
+        }
+        texts.select(millis -> !sought.areLines || TextSearch.isNear(millis, written));
+    }
+
+    private void listTexts() throws IOException {
+        baseLines.forEach(texts::list);
+        if (!texts.texts().isEmpty()) {
+            try (JournalReader entries = timeline.entries()) {
+                for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
+                    texts.list(entry);
+                }
+            }
+        }
+    }
+
+    private UserException nothingFound() {
+        List<String> left = Stream.concat(holders.stream(), namesWithText.stream()).toList();
+        return new UserException(
+                Printable.path(path)
+                        + ": no past version of a file, request or log line in this node's history holds this text"
+                        + (left.isEmpty()
+                                ? ""
+                                : "; it is in the present content or the name of "
+                                        + left.stream()
+                                                .map(Printable::path)
+                                                .collect(Collectors.joining(", "))));
     }
 
     // --- replay ---------------------------------------------------------------------------------
@@ -317,7 +391,14 @@ public final class RedactionSearch {
         if (entry == null) {
             throw new UserException("the journal became shorter while it was read; try it again");
         }
+        texts.look(entry);
+        lookAtName(entry.by().apiUser());
+        if (entry.mutation() instanceof Mutation.LogMessage line) {
+            lookAtName(line.user());
+            lookAtName(line.tag());
+        }
         List<String> paths = Replayer.pathsOf(entry, tree);
+        paths.forEach(this::lookAtName);
         if (!paths.isEmpty() && BackgroundPaths.isEphemeral(paths.get(paths.size() - 1))) {
             replayer.apply(entry); // nearly all entries are of such files
             return;
@@ -340,6 +421,12 @@ public final class RedactionSearch {
             tree.entries().forEach(file -> touched.add(file.inode()));
         }
         touched.forEach(inode -> update(inode, entry, tree));
+    }
+
+    private void lookAtName(String name) {
+        if (!sought.areLines && tests.get(0).test(name)) {
+            namesWithText.add(AtomicWrites.targetOf(name));
+        }
     }
 
     private void update(long inode, Entry entry, Tree tree) {
@@ -381,6 +468,7 @@ public final class RedactionSearch {
         contents.put(file.inode(), content);
         content.files.add(new FileVersion(file.inode(), file.version()));
         String place = tree.pathOf(file.inode());
+        lookAtName(place);
         if (content.path != null
                 || isHeldBy(place, text(tree.contentOnce(file.inode()).toBytes()))) {
             content.path = place;
@@ -389,6 +477,7 @@ public final class RedactionSearch {
 
     private void add(Entry entry, Mutation.Write write, Content content) {
         content.writes.add(Redaction.Write.of(entry, write));
+        content.authors.put(entry.by(), entry.timeMillis());
         content.lastIndex = entry.index();
     }
 
@@ -409,8 +498,8 @@ public final class RedactionSearch {
             return contents.values().stream().anyMatch(present -> present.path != null);
         }
         return beside.matcher(place).matches()
-                ? sought.texts.stream().anyMatch(text -> sought.isIn(content, text))
-                : sought.texts.stream().allMatch(text -> sought.isIn(content, text));
+                ? tests.stream().anyMatch(test -> test.test(content))
+                : tests.stream().allMatch(test -> test.test(content));
     }
 
     private void end(Content content, Entry entry, Tree tree) {
@@ -422,14 +511,13 @@ public final class RedactionSearch {
     }
 
     /** A {@link Redaction} must not name writes that stay. */
-    private void requireDistinct(List<Redaction.Write> removed) throws IOException {
-        Set<Redaction.Write> known = new HashSet<>(removed);
-        List<Redaction.Write> left = new ArrayList<>(removed);
+    private void requireDistinct(Redaction redaction) throws IOException {
+        List<Redaction.Write> left = new ArrayList<>(redaction.writes());
         try (JournalReader entries = timeline.entries()) {
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 if (entry.mutation() instanceof Mutation.Write write) {
                     Redaction.Write stored = Redaction.Write.of(entry, write);
-                    if (known.contains(stored) && !left.remove(stored)) {
+                    if (redaction.isIn(entry) && !left.remove(stored)) {
                         throw new UserException(
                                 "%s was written again within the same second, with as many bytes; the two cannot be told apart on other nodes, so nothing was removed"
                                         .formatted(stored.path()));

@@ -57,6 +57,12 @@ public enum Disclosure {
         return masked;
     }
 
+    /** How many characters of a request are shown before the first masked one. */
+    public int shownLength(String request) {
+        int masked = ofRequest(request).indexOf(SecretSettings.MASK);
+        return masked < 0 ? request.length() : masked;
+    }
+
     /** A value as it may be shown. */
     public String of(ObjectKind kind, String setting, String value) {
         if (!shows(kind, setting)) {
