@@ -69,7 +69,8 @@ final class HangingDiskRun {
 
     private static void awaitReport(ChronicleJournal journal) throws InterruptedException {
         long startNanos = System.nanoTime();
-        while (journal.syncStatus().oldestUnsyncedMillis() < 10) {
+        while (journal.syncStatus().oldestUnsyncedMillis() < 10
+                || journal.runningSyncMillis() < 10) {
             assertTrue(System.nanoTime() - startNanos < PATIENCE_NANOS, "the status says nothing");
             Thread.sleep(1);
         }

@@ -292,6 +292,11 @@ public final class ChronicleJournal implements Journal {
         return sync.status();
     }
 
+    /** For how long the disk has not finished the present sync of entries; 0 if none runs. */
+    public long runningSyncMillis() {
+        return sync.runningSyncMillis();
+    }
+
     // --- segments -------------------------------------------------------------------------------
 
     /** Calls {@code listener} for each new segment, on the thread that appends. */

@@ -40,6 +40,7 @@ final class GroupSync {
     private volatile long syncedIndex; // moves back only if entries are truncated
     private volatile long unsyncedSinceNanos; // of the oldest entry that no sync covers; 0 for none
     private volatile long syncingSinceNanos; // the same for the running sync
+    private volatile long forcingSinceNanos; // when the running sync began; 0 for none
     private volatile boolean isDelayed; // the rule lets them wait
     private volatile long longestWaitNanos;
     private volatile long syncCount;
@@ -77,6 +78,10 @@ final class GroupSync {
                 syncCount,
                 writer.writtenBytes.sum(),
                 writer.failure());
+    }
+
+    long runningSyncMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(ageNanos(forcingSinceNanos));
     }
 
     private boolean isBehind() {
@@ -120,7 +125,12 @@ final class GroupSync {
         syncingSinceNanos = unsyncedSinceNanos;
         unsyncedSinceNanos = 0;
         long covered = lastIndex.getAsLong();
-        writer.sync();
+        forcingSinceNanos = beganNanos;
+        try {
+            writer.sync();
+        } finally {
+            forcingSinceNanos = 0;
+        }
         syncedIndex = covered;
         // Of entries that may wait, only the sync itself counts.
         long sinceNanos = isDelayed || syncingSinceNanos == 0 ? beganNanos : syncingSinceNanos;

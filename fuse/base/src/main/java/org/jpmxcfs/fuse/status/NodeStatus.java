@@ -103,6 +103,7 @@ public record NodeStatus(
      * @param syncedIndex newest entry that a power failure leaves
      * @param oldestUnsyncedMillis how long the oldest entry above it has waited; 0 for none
      * @param longestUnsyncedMillis the longest that one has waited since the start
+     * @param runningSyncMillis how long the present sync has taken so far; 0 if none runs
      * @param syncs since the start
      * @param diskBytes space that it takes; null while its files cannot be read
      * @param ageSeconds age of its oldest entry; null while that cannot be read
@@ -122,6 +123,7 @@ public record NodeStatus(
             long syncedIndex,
             @Measured(Unit.MILLIS) long oldestUnsyncedMillis,
             @Measured(Unit.MILLIS) long longestUnsyncedMillis,
+            @Measured(Unit.MILLIS) long runningSyncMillis,
             long syncs,
             @Measured(Unit.BYTES) Long diskBytes,
             @Measured(Unit.SECONDS) Long ageSeconds,

@@ -111,7 +111,8 @@ class NodeStatusTest {
                         + "'tree':{'version':1,'appliedIndex':2,'entries':3,'contentBytes':4,"
                         + "'guests':5,'checksum':'6'},"
                         + "'journal':{'firstIndex':1,'lastIndex':2,'syncedIndex':3,"
-                        + "'oldestUnsyncedMillis':4,'longestUnsyncedMillis':5,'syncs':6,"
+                        + "'oldestUnsyncedMillis':4,'longestUnsyncedMillis':5,"
+                        + "'runningSyncMillis':0,'syncs':6,"
                         + "'diskBytes':7,'ageSeconds':8,'writtenBytes':9,'writtenADayBytes':10,"
                         + "'lastError':'','auditTrouble':'','retentionTrouble':'',"
                         + "'historyLoss':'','viewTrouble':''},"
@@ -224,7 +225,7 @@ class NodeStatusTest {
                 true,
                 "",
                 new Tree(1, 2, 3, 4, 5, "6"),
-                new Journal(1, 2, 3, 4, 5, 6, 7L, 8L, 9, 10L, "", "", "", "", ""),
+                new Journal(1, 2, 3, 4, 5, 0, 6, 7L, 8L, 9, 10L, "", "", "", "", ""),
                 new Database(1, 2, 3, true, 4, 5, 6, 7L, "", ""),
                 new Ipc("s", 1, 2),
                 null,

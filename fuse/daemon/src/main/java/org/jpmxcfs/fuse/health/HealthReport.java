@@ -40,6 +40,8 @@ public final class HealthReport {
     private static final Duration LAG_MAX = Duration.ofMinutes(15);
     private static final long LAG_ENTRIES_MAX = 10_000;
 
+    private static final Duration SYNC_MAX = Duration.ofSeconds(8);
+
     // Several times the longest sync window.
     private static final Duration UNSYNCED_MAX = Duration.ofSeconds(60);
     private static final long ROOM_WARNING_BYTES = 512L << 20;
@@ -96,6 +98,12 @@ public final class HealthReport {
         status.troubles().forEach(text -> add(Level.CRITICAL, text));
         status.notes().forEach(text -> add(Level.WARNING, text));
         if (status.journal() != null
+                && status.journal().runningSyncMillis() > SYNC_MAX.toMillis()) {
+            add(
+                    Level.WARNING,
+                    "a sync of the journal has taken %d s so far: most likely the disk of the data directory hangs; see 'dmesg'"
+                            .formatted(status.journal().runningSyncMillis() / 1_000));
+        } else if (status.journal() != null
                 && status.journal().oldestUnsyncedMillis() > UNSYNCED_MAX.toMillis()) {
             long seconds = status.journal().oldestUnsyncedMillis() / 1_000;
             add(Level.WARNING, "changes have waited for the disk for %d s".formatted(seconds));

@@ -274,6 +274,7 @@ final class NodeStorage extends NodePart {
                 sync.syncedIndex(),
                 sync.oldestUnsyncedMillis(),
                 sync.longestWaitMillis(),
+                journal.runningSyncMillis(),
                 sync.syncCount(),
                 stat.diskBytes(),
                 isEmpty ? 0L : Math.max(0, ageMillis) / 1000,

@@ -222,6 +222,18 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldNameTheDiskSoonIfASyncDoesNotEnd() throws Exception {
+        add("{'quorate':true,'journal':{'oldestUnsyncedMillis':9000,'runningSyncMillis':9000}}");
+
+        assertEquals(
+                List.of(
+                        new Finding(
+                                Level.WARNING,
+                                "a sync of the journal has taken 9 s so far: most likely the disk of the data directory hangs; see 'dmesg'")),
+                report.findings());
+    }
+
+    @Test
     void shouldSayWhyAMemberIsNotReached() throws Exception {
         String why = "it refuses this node: the clocks differ by at least 3h";
         add("{'members':[{'name':'node2','online':false,'linkTrouble':'" + why + "'}]}");
