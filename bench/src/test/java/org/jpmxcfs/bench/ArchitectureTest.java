@@ -260,10 +260,11 @@ class ArchitectureTest {
                 "add the question to HistoryReader");
     }
 
+    /** {@code ChangeBounds} has a database of its own, and reads the steps of an older view. */
     @Test
     void shouldLetOnlyTheServiceOpenOrWriteTheView() {
         assertEquals(
-                Set.of("HistoryService"),
+                Set.of("ChangeBounds", "HistoryService"),
                 usersOf(
                         calls(HistoryView.class, "of|ofStopped|temporary")
                                 .or(calls(ViewKeeper.class, ".*"))

@@ -30,7 +30,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.data.StoredNode;
-import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.history.redaction.RedactionSearch;
 import org.jpmxcfs.fuse.history.redaction.RedactionSearch.Found;

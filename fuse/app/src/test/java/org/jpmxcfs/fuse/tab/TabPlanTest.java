@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests.Call;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.status.StatusJson;

@@ -1,6 +1,6 @@
 package org.jpmxcfs.fuse.history.view;
 
-import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.LateAuthor;

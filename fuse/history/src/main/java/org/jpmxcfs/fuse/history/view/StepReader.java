@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
-import org.jpmxcfs.fuse.history.UndoNote;
+import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.log.EntrySource;

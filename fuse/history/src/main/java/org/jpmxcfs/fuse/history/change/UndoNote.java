@@ -1,4 +1,4 @@
-package org.jpmxcfs.fuse.history;
+package org.jpmxcfs.fuse.history.change;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -11,21 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jpmxcfs.fuse.files.SharedFiles;
-import org.jpmxcfs.fuse.history.change.UndoRange;
-import org.jpmxcfs.fuse.history.change.UndoneChanges;
-import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
-import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
@@ -106,7 +96,7 @@ public record UndoNote(
     public static UndoNote of(
             Author by, UndoneChanges undone, List<Intent> files, Optional<Intent> requested) {
         return withEdits(
-                by, undone, files, requested.map(UndoNote::expectedEdits).orElse(List.of()));
+                by, undone, files, requested.map(EditChecksums::expectedEdits).orElse(List.of()));
     }
 
     /** The note of an undo that a user of the tab is about to send. */
@@ -114,9 +104,9 @@ public record UndoNote(
             String user, UndoRange range, UndoneChanges undone, List<Intent> files) {
         Set<Integer> edits = new TreeSet<>();
         for (Intent file : files) {
-            edits.addAll(expectedEdits(file));
-            changes(file.path, file.present, file.wanted)
-                    .map(UndoNote::objects)
+            edits.addAll(EditChecksums.expectedEdits(file));
+            EditChecksums.changes(file.path, file.present, file.wanted)
+                    .map(EditChecksums::objects)
                     .ifPresent(edits::addAll);
         }
         return withEdits(
@@ -189,13 +179,13 @@ public record UndoNote(
         }
         Optional<byte[]> after = PastState.content(tree, changed);
         Optional<List<ObjectChange>> changes =
-                changes(changed, before.map(Content::toBytes), after);
+                EditChecksums.changes(changed, before.map(Content::toBytes), after);
         Save save =
                 new Save(
                         changed,
                         checksum(after),
-                        changes.map(UndoNote::checksums),
-                        changes.map(UndoNote::objects));
+                        changes.map(EditChecksums::checksums),
+                        changes.map(EditChecksums::objects));
         return entry ->
                 notes.keySet().stream()
                         .filter(note -> note.covers(entry, notes.get(note).writer(), save))
@@ -259,110 +249,6 @@ public record UndoNote(
         CRC32C checksum = new CRC32C();
         content.ifPresent(checksum::update);
         return content.isEmpty() ? -1 : (int) checksum.getValue() & 0xFFFF;
-    }
-
-    /** A pending change may be taken back by a request for the value that is in effect. */
-    private static List<Integer> expectedEdits(Intent file) {
-        List<ObjectChange> changes =
-                changes(file.path, file.present, file.wanted).orElse(List.of());
-        Set<Integer> expected = checksums(changes);
-        Optional<ObjectFile> wanted = ObjectFile.read(file.path, file.wanted);
-        for (ObjectChange change : changes) {
-            if (change.key().kind().isFirewall()) {
-                expected.add(reordering(change.key()));
-            }
-            if (change.key().section().equals(ObjectKey.PENDING)) {
-                ObjectKey guest = change.key().withSection("");
-                for (String name :
-                        change.settings().stream().flatMap(UndoNote::pendingNames).toList()) {
-                    Optional<String> value =
-                            wanted.flatMap(it -> it.find(guest)).flatMap(it -> it.setting(name));
-                    addChecksums(
-                            guest,
-                            new SettingChange(name, ValueForm.TEXT, Optional.empty(), value),
-                            expected);
-                }
-            }
-        }
-        return List.copyOf(expected);
-    }
-
-    private static Stream<String> pendingNames(SettingChange setting) {
-        return setting.name().equals(GuestSettings.DELETE)
-                ? Stream.concat(setting.before().stream(), setting.after().stream())
-                        .flatMap(UndoNote::deletedNames)
-                : Stream.of(setting.name());
-    }
-
-    private static Stream<String> deletedNames(String list) {
-        return Stream.of(list.replace("!", "").split("[,; ]+", -1));
-    }
-
-    /** Empty if the file has no settings, or a version cannot be read. */
-    private static Optional<List<ObjectChange>> changes(
-            String path, Optional<byte[]> before, Optional<byte[]> after) {
-        return ObjectFile.read(path, before)
-                .flatMap(from -> ObjectFile.read(path, after).map(from::changesTo));
-    }
-
-    private static Set<Integer> objects(List<ObjectChange> changes) {
-        return changes.stream()
-                .map(change -> change.key().withSection("").toString().hashCode())
-                .collect(Collectors.toSet());
-    }
-
-    /** One for each new value, each item that comes or goes, and each object that does. */
-    private static Set<Integer> checksums(List<ObjectChange> changes) {
-        Set<Integer> all = new TreeSet<>();
-        for (ObjectChange change : changes) {
-            ObjectKey key = change.key();
-            if (change.effect() != ObjectChange.Effect.CHANGED) {
-                all.add((key + " " + change.effect()).hashCode());
-            }
-            boolean isPending = key.section().equals(ObjectKey.PENDING);
-            for (SettingChange setting : change.settings()) {
-                if (!isPending || setting.after().isEmpty()) {
-                    addChecksums(key, setting, all);
-                } else if (setting.name().equals(GuestSettings.DELETE)) {
-                    deletedNames(setting.after().get())
-                            .forEach(
-                                    name ->
-                                            addChecksums(
-                                                    key.withSection(""),
-                                                    new SettingChange(
-                                                            name,
-                                                            ValueForm.TEXT,
-                                                            Optional.empty(),
-                                                            Optional.empty()),
-                                                    all));
-                } else {
-                    addChecksums(key.withSection(""), setting, all);
-                }
-            }
-        }
-        return all;
-    }
-
-    private static void addChecksums(ObjectKey key, SettingChange change, Set<Integer> all) {
-        SettingChange setting = Disclosure.WITHOUT_SECRETS.of(key.kind(), change);
-        String place = key + " " + setting.name();
-        all.add((place + setting.after().map("="::concat).orElse("")).hashCode());
-        if (setting.form().hasItems() && !key.kind().isGuest()) { // it may take several requests
-            setting.added().forEach(item -> all.add((place + '+' + enabled(item)).hashCode()));
-            setting.removed().forEach(item -> all.add((place + '-' + enabled(item)).hashCode()));
-            if (setting.added().isEmpty() && setting.removed().isEmpty()) {
-                all.add(reordering(key));
-            }
-        }
-    }
-
-    /** A rule of a firewall is created disabled, then moved to its place, and then enabled. */
-    private static String enabled(String item) {
-        return item.startsWith("|") ? item.substring(1) : item;
-    }
-
-    private static int reordering(ObjectKey key) {
-        return (key + " reordered").hashCode();
     }
 
     private Optional<Author> author() {
