@@ -123,7 +123,8 @@ final class PageBounds {
         for (Gap gap : gaps) {
             if ((reached <= floor + 1 || reached <= gap.firstIndex()) && !gap.follows(query)) {
                 boolean hasRows = changes.stream().anyMatch(row -> gap.has(row.number()));
-                (hasRows ? inPlace : folded).add(0, gap);
+                boolean isStart = gap.fromMillis() == 0; // it must not hide an outage in its row
+                (hasRows || isStart ? inPlace : folded).add(0, gap);
             }
         }
         if (folded.size() == 1) {

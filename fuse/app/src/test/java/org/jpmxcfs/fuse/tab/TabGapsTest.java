@@ -165,6 +165,20 @@ class TabGapsTest {
     }
 
     @Test
+    void shouldNotFoldAnOutageIntoTheStartOfTheHistory() throws IOException {
+        nodes.add(TabStory.in(directory.resolve("node1")));
+        ClusterStory story = nodes.get(0).story();
+        story.save(TabStory.WEB, "cores: 1\n").makeBase();
+        story.dropHistory();
+        story.later(ClusterStory.VIM).save(TabStory.WEB, "cores: 2\n");
+        story.later(ClusterStory.VIM).cutOff().save("a", "").delete("a").takeOver();
+
+        assertEquals(
+                List.of("not recorded", "changed", "not recorded"),
+                page(0, 0, 50, 0, List.of()).changes().stream().map(Row::action).toList());
+    }
+
+    @Test
     void shouldTellManyGapsWithoutADifferenceOnce() throws IOException {
         addNode("x");
         ClusterStory story = nodes.get(0).story();
