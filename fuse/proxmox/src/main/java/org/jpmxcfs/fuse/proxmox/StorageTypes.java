@@ -1,9 +1,15 @@
 package org.jpmxcfs.fuse.proxmox;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
 /** What follows from the type of a storage in {@code storage.cfg}. */
 public final class StorageTypes {
@@ -26,7 +32,37 @@ public final class StorageTypes {
             SectionFile.items(
                     "images vm-vol vm-state rootdir ct-vol backup import iso none snippets vztmpl");
 
+    /** The types that come with Proxmox. A plugin may give any setting another meaning. */
+    private static final List<String> OF_PROXMOX =
+            SectionFile.items(
+                    "btrfs cephfs cifs dir esxi glusterfs iscsi iscsidirect lvm lvmthin nfs pbs rbd zfs zfspool");
+
+    /** Their {@code path} is only a mount point, which has the name of the storage. */
+    private static final Set<String> MOUNTED = Set.of("cephfs", "cifs", "glusterfs", "nfs");
+
     private StorageTypes() {}
+
+    /**
+     * The settings that may say where a storage's data are. Two storages with equal ones have the
+     * same volumes. What is not known to be irrelevant counts.
+     */
+    public static Map<String, String> placeOf(Section storage) {
+        Map<String, String> place = new HashMap<>(storage.properties());
+        place.put("type", storage.type());
+        place.keySet().removeIf(setting -> !mayBePlace(storage.type(), setting));
+        return place;
+    }
+
+    private static boolean mayBePlace(String type, String setting) {
+        Optional<SettingRow> row = KnownSettings.find(ObjectKind.STORAGE, setting);
+        if (row.isEmpty()) {
+            return true;
+        }
+        if (!OF_PROXMOX.contains(type)) {
+            return !row.get().is(Trait.AVAILABILITY);
+        }
+        return row.get().is(Trait.PLACE) && !(setting.equals("path") && MOUNTED.contains(type));
+    }
 
     /** Whether several machines see the same volumes of guests on a storage. */
     public static boolean isShared(Section storage) {

@@ -2,6 +2,9 @@ package org.jpmxcfs.fuse.proxmox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.Map;
+import java.util.Optional;
+import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,5 +31,27 @@ class StorageTypesTest {
                         "storage.cfg", section.replace(";", "\n\t") + "\n", Diagnostic.DISCARD);
 
         assertEquals(isShared, StorageTypes.isShared(file.sections().get(0)));
+    }
+
+    /** Undo and adoption both ask whether two storages have the same volumes. */
+    @ParameterizedTest
+    @CsvSource({
+        "dir, path, false",
+        "nfs, path, true",
+        "nfs, export, false",
+        "nfs, bwlimit, true",
+        "nfs, future, false",
+        "plugin, username, false",
+        "plugin, content, true"
+    })
+    void shouldIgnoreOnlySettingsThatCannotMoveTheData(
+            String type, String setting, boolean isSame) {
+        assertEquals(isSame, place(type, setting, "a").equals(place(type, setting, "b")));
+    }
+
+    private static Map<String, String> place(String type, String setting, String value) {
+        byte[] file = Names.toBytes("%s: s1\n\t%s %s\n".formatted(type, setting, value));
+        return StorageTypes.placeOf(
+                SectionFile.of(StorageTypes.PATH, Optional.of(file)).find("s1").orElseThrow());
     }
 }

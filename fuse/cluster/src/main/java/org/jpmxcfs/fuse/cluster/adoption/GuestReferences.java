@@ -30,6 +30,7 @@ import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.References.Named;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
+import org.jpmxcfs.fuse.proxmox.StorageTypes;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
@@ -66,18 +67,6 @@ final class GuestReferences {
 
     /** Directories with secrets of storages; their names begin with that of the storage. */
     private static final List<String> SECRETS = List.of("priv/storage", "priv/ceph");
-
-    /** Properties that say where a storage is. The others say how it is used. */
-    private static final List<String> PLACE =
-            List.of(
-                    ("path vgname thinpool pool data-pool server export share subdir portal target"
-                                    + " monhost volume datastore namespace fs-name")
-                            .split(" "));
-
-    /** The types for which that list is complete. Of another, any property may say where it is. */
-    private static final List<String> PLACED_TYPES =
-            SectionFile.items(
-                    "btrfs cephfs cifs dir esxi glusterfs iscsi iscsidirect lvm lvmthin nfs pbs rbd zfs zfspool");
 
     private final SequencedFiles former;
     private final SharedFiles now;
@@ -361,15 +350,12 @@ final class GuestReferences {
     }
 
     private static Map<String, String> identity(String path, Section section) {
+        if (path.equals(STORAGES)) {
+            return StorageTypes.placeOf(section);
+        }
         List<String> lines = new ArrayList<>(section.lines());
         lines.removeIf(line -> References.membersIn(path, line).isPresent());
-        Map<String, String> properties = new Section("", "", lines).properties();
-        if (path.equals(STORAGES) && PLACED_TYPES.contains(section.type())) {
-            properties.keySet().retainAll(PLACE);
-        } else if (path.equals(STORAGES)) {
-            properties.keySet().removeAll(List.of("content", "disable"));
-        }
-        return properties;
+        return new Section("", "", lines).properties();
     }
 
     /** A section with the nodes and guests that another form of it names. */

@@ -21,7 +21,9 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -198,7 +200,11 @@ final class Dependence {
         return edit.effect() == Effect.CHANGED
                 && !edit.key().kind().isGuest()
                 && edit.settings().stream()
-                        .anyMatch(it -> !NameUse.isFreeText(it.name()) && !it.form().hasItems());
+                        .anyMatch(
+                                it ->
+                                        !KnownSettings.of(edit.key().kind(), it.name())
+                                                        .is(Trait.FREE_TEXT)
+                                                && !it.form().hasItems());
     }
 
     private boolean isStanding(Usage usage) throws IOException {

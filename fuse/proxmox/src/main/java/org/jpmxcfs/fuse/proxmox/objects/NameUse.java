@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
@@ -25,9 +26,6 @@ import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
  * @param name in lower case for a firewall, which ignores case
  */
 public record NameUse(ObjectKey user, String setting, String name, boolean isAdded) {
-    private static final Set<String> FREE_TEXT =
-            Set.of("comment", "description", "name", "hostname", "tags", "firstname", "lastname");
-
     /** A value, an item of a list, or with its equals sign the key of an option. */
     private static final Pattern WORD = Pattern.compile("[^\\s,;=+|]+=?");
 
@@ -100,11 +98,6 @@ public record NameUse(ObjectKey user, String setting, String name, boolean isAdd
         };
     }
 
-    /** Whether a setting is for people, so that it neither refers nor matters to any object. */
-    public static boolean isFreeText(String setting) {
-        return FREE_TEXT.contains(setting);
-    }
-
     /** Whether an object of this name is visible to the user, and is not the user itself. */
     public boolean mayMean(ObjectKey object) {
         boolean isOwn = object.kind() == user.kind() && object.name().equals(user.name());
@@ -143,7 +136,7 @@ public record NameUse(ObjectKey user, String setting, String name, boolean isAdd
     private static Set<String> wordsIn(ObjectKey key, String setting, List<String> items) {
         ObjectKind kind = key.kind();
         Set<String> words = new LinkedHashSet<>();
-        if (items.isEmpty() || isFreeText(setting)) {
+        if (items.isEmpty() || KnownSettings.of(kind, setting).is(Trait.FREE_TEXT)) {
             return words;
         }
         for (String item : items) {

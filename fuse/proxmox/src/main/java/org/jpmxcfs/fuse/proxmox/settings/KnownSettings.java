@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringTokenizer;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
 /**
  * Looks up the rows of {@link SettingTable}. Each command parses the table at startup, so this
@@ -98,6 +99,12 @@ public final class KnownSettings {
             }
         }
         return harmless;
+    }
+
+    /** Whether an edit of a setting can take its object from those that use it. */
+    public static boolean mayAffectUsers(ObjectKind kind, String setting) {
+        SettingRow row = of(kind, setting);
+        return row.equals(SettingRow.UNKNOWN) || row.is(Trait.PLACE) || row.is(Trait.AVAILABILITY);
     }
 
     /** Whether an option inside a value is a boolean. */

@@ -60,7 +60,13 @@ public record SettingRow(
         /** Its options are one policy, so two values are never merged. */
         INDIVISIBLE,
         /** Without an item in this set, the object is invalid or has a default. */
-        NEVER_EMPTY
+        NEVER_EMPTY,
+        /** It is for people, so it neither refers nor matters to any object. */
+        FREE_TEXT,
+        /** It says where the object's data are, or what the object is connected to. */
+        PLACE,
+        /** It says whether, where or for what the object may be used. */
+        AVAILABILITY
     }
 
     /**

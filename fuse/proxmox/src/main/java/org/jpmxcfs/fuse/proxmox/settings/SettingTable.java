@@ -35,7 +35,7 @@ final class SettingTable {
             cpulimit                    text             all
             cpuunits                    text             all
             delete                      text             all     state
-            description                 text             tab
+            description                 text             tab     free-text
             digest                      text             shell   state
             hookscript                  text             all     -> storage in volumes
             lock                        text             all     state routine
@@ -54,7 +54,7 @@ final class SettingTable {
             snapstate                   text             all     state routine
             snaptime                    text             all
             startup                     options:order    all
-            tags                        tags             all
+            tags                        tags             all     free-text
             template                    boolean          all
             unused[n]                   options:file     all     disk -> storage in volumes
 
@@ -93,7 +93,7 @@ final class SettingTable {
             machine                     text             all
             migrate_downtime            text             tab
             migrate_speed               text             tab
-            name                        text             all
+            name                        text             all     free-text
             numa                        boolean          all
             numa[n]                     text             all
             parallel[n]                 options          all     device
@@ -133,7 +133,7 @@ final class SettingTable {
             dev[n]                      options:path     all     device
             entrypoint                  text             tab
             features                    options          all
-            hostname                    text             all
+            hostname                    text             all     free-text
             mp[n]                       options:volume   all     disk -> storage in volumes
             rootfs                      options:volume   all     disk -> storage in volumes
             swap                        text             all
@@ -142,8 +142,8 @@ final class SettingTable {
             unprivileged                boolean          all
 
             [firewall node-firewall guest-firewall]
-            *                           text             all
-            comment                     text             tab
+            *                           text             all     place
+            comment                     text             tab     free-text
             lines                       lines            shell
             members                     line-set         all
             rules                       lines            all
@@ -153,7 +153,7 @@ final class SettingTable {
             consent-text                text             tab
             console                     text             all
             crs                         options          all
-            description                 text             tab
+            description                 text             tab     free-text
             email_from                  text             tab
             fencing                     text             all
             ha                          options          all
@@ -179,24 +179,24 @@ final class SettingTable {
             acme                        text             tab
             acmedomain[n]               text             tab
             ballooning-target           text             tab
-            description                 text             tab
+            description                 text             tab     free-text
             location                    text             tab
             startall-onboot-delay       text             tab
             wakeonlan                   text             tab
 
             [user token group pool]
-            comment                     text             tab
+            comment                     text             tab     free-text
 
             [user]
             email                       text             tab
-            enable                      boolean          all
-            expire                      text             all
-            firstname                   text             tab
+            enable                      boolean          all     availability
+            expire                      text             all     availability
+            firstname                   text             tab     free-text
             keys                        text             shell   mask=keys
-            lastname                    text             tab
+            lastname                    text             tab     free-text
 
             [token]
-            expire                      text             all
+            expire                      text             all     availability
             privsep                     boolean          all
 
             [group]
@@ -217,8 +217,8 @@ final class SettingTable {
             *                           lines            shell
 
             [sections]
-            comment                     text             tab
-            type                        text             all
+            comment                     text             tab     free-text
+            type                        text             all     place
 
             [ha]
             auto-rebalance              boolean          all
@@ -237,9 +237,9 @@ final class SettingTable {
             strict                      boolean          all
 
             [ha-group]
-            nodes                       set              all     -> node else remove-section
+            nodes                       set              all     availability -> node else remove-section
             nofailback                  boolean          all
-            restricted                  boolean          all
+            restricted                  boolean          all     availability
 
             [replication]
             disable                     boolean          all
@@ -268,7 +268,7 @@ final class SettingTable {
             maxfiles                    text             tab
             mode                        text             all
             node                        text             all     -> node else remove-section
-            notes-template              text             tab
+            notes-template              text             tab     free-text
             notification-mode           text             tab
             notification-policy         text             tab
             notification-target         text             tab
@@ -295,27 +295,27 @@ final class SettingTable {
             zstd                        text             tab
 
             [storage]
-            base                        text             tab     -> storage in volume-id
+            base                        text             tab     availability -> storage in volume-id
             blocksize                   text             tab
             bwlimit                     text             all
             comstar_hg                  text             tab
             comstar_tg                  text             tab
-            content                     set              all     never-empty
-            content-dirs                text             tab
+            content                     set              all     never-empty availability
+            content-dirs                text             tab     place
             create-base-path            boolean          tab
             create-subdirs              boolean          tab
-            data-pool                   text             tab
-            datastore                   text             all
-            disable                     boolean          all
+            data-pool                   text             tab     place
+            datastore                   text             all     place
+            disable                     boolean          all     availability
             domain                      text             tab
             encryption-key              text             secret
-            export                      text             all
+            export                      text             all     place
             fast-io-fail-tmo            text             tab
             fingerprint                 text             tab
             format                      text             all
-            fs-name                     text             tab
+            fs-name                     text             tab     place
             fuse                        boolean          tab
-            is_mountpoint               text             tab
+            is_mountpoint               text             tab     availability
             iscsiprovider               text             tab
             krbd                        boolean          tab
             lio_tpg                     text             tab
@@ -324,52 +324,52 @@ final class SettingTable {
             max-protected-backups       text             tab
             maxfiles                    text             tab
             mkdir                       boolean          tab
-            monhost                     text             all
-            mountpoint                  text             tab
-            namespace                   text             tab
+            monhost                     text             all     place
+            mountpoint                  text             tab     availability
+            namespace                   text             tab     place
             nocow                       boolean          tab
-            nodes                       set              all     -> node else remove-section
+            nodes                       set              all     availability -> node else remove-section
             nowritecache                boolean          tab
             on-volume-remove            options          tab
             options                     text             tab
             password                    text             secret
-            path                        text             all
-            pool                        text             all
-            port                        text             all
-            portal                      text             all
-            portals                     text             all
+            path                        text             all     place
+            pool                        text             all     place
+            port                        text             all     place
+            portal                      text             all     place
+            portals                     text             all     place
             preallocation               text             tab
             prune-backups               options          all     indivisible
             saferemove                  boolean          tab
             saferemove-stepsize         text             tab
             saferemove_throughput       text             tab
-            server                      text             all
-            share                       text             all
-            shared                      boolean          all
+            server                      text             all     place
+            share                       text             all     place
+            shared                      boolean          all     availability
             skip-cert-verification      boolean          tab
             smbversion                  text             tab
-            snapshot-as-volume-chain    boolean          tab
+            snapshot-as-volume-chain    boolean          tab     availability
             sparse                      boolean          all
-            subdir                      text             tab
-            subsysnqn                   text             all
+            subdir                      text             tab     place
+            subsysnqn                   text             all     place
             tagged_only                 boolean          tab
-            target                      text             all
-            thinpool                    text             all
+            target                      text             all     place
+            thinpool                    text             all     place
             username                    text             tab
-            vgname                      text             all
+            vgname                      text             all     place
             zfs-base-path               text             tab
 
             [multipath]
-            alias                       text             all
+            alias                       text             all     place
             no-path-retry               text             all
-            nodes                       set              all     -> node else remove-section
+            nodes                       set              all     availability -> node else remove-section
             paths-expected              text             all
 
             [zone]
             advertise-subnets           boolean          tab
-            bridge                      text             all
+            bridge                      text             all     place
             bridge-disable-mac-learning boolean          tab
-            controller                  text             tab     -> controller
+            controller                  text             tab     place -> controller
             ct-zone                     text             tab
             dedicated-vrf               boolean          tab
             dhcp                        text             tab
@@ -380,37 +380,37 @@ final class SettingTable {
             exitnodes                   set              all     -> node else remove-place
             exitnodes-local-routing     boolean          tab
             exitnodes-primary           text             tab     -> node else remove-place
-            fabric                      text             tab
-            ipam                        text             tab     -> ipam
+            fabric                      text             tab     place
+            ipam                        text             tab     place -> ipam
             mac                         text             tab
             mtu                         text             all
-            nodes                       set              all     -> node else remove-section
-            peers                       text             all
+            nodes                       set              all     availability -> node else remove-section
+            peers                       text             all     place
             reversedns                  text             tab     -> dns-server
             route                       lines            tab
             rt-import                   text             tab
-            tag                         text             all
-            vlan-protocol               text             tab
+            tag                         text             all     place
+            vlan-protocol               text             tab     place
             vrf-vxlan                   text             tab
-            vxlan-port                  text             tab
+            vxlan-port                  text             tab     place
 
             [vnet]
-            alias                       text             tab
+            alias                       text             tab     free-text
             isolate-ports               boolean          tab
-            tag                         text             all
-            vlanaware                   boolean          tab
-            zone                        text             all     -> zone else remove-section
+            tag                         text             all     place
+            vlanaware                   boolean          tab     availability
+            zone                        text             all     place -> zone else remove-section
 
             [subnet]
             dhcp-dns-server             text             tab
             dhcp-range                  lines            tab
             dnszoneprefix               text             tab
-            gateway                     text             all
+            gateway                     text             all     place
             snat                        boolean          all
-            vnet                        text             all     -> vnet else remove-section
+            vnet                        text             all     place -> vnet else remove-section
 
             [sdn-controller]
-            asn                         text             tab
+            asn                         text             tab     place
             bgp-multipath-as-path-relax boolean          tab
             ebgp                        boolean          tab
             ebgp-multihop               text             tab
@@ -419,21 +419,21 @@ final class SettingTable {
             isis-ifaces                 text             tab
             isis-net                    text             tab
             loopback                    text             tab
-            node                        text             all     -> node else remove-section
-            peers                       text             all
+            node                        text             all     place -> node else remove-section
+            peers                       text             all     place
 
             [ipam]
             fingerprint                 text             tab
-            section                     text             tab
+            section                     text             tab     place
             token                       text             secret
-            url                         text             tab     mask=url-path
+            url                         text             tab     mask=url-path place
 
             [sdn-dns]
             fingerprint                 text             tab
             key                         text             secret
             reversemaskv6               text             tab
             ttl                         text             tab
-            url                         text             tab     mask=url-path
+            url                         text             tab     mask=url-path place
 
             [fabric]
             peers                       lines            all     -> node in option:node else remove-place
@@ -442,7 +442,7 @@ final class SettingTable {
             acr-values                  text             tab
             audiences                   text             tab
             autocreate                  boolean          tab
-            base_dn                     text             tab
+            base_dn                     text             tab     place
             bind_dn                     text             tab
             capath                      text             tab
             case-sensitive              boolean          tab
@@ -451,7 +451,7 @@ final class SettingTable {
             client-id                   text             tab
             client-key                  text             secret
             default                     boolean          all
-            domain                      text             tab
+            domain                      text             tab     place
             filter                      text             tab
             group_classes               text             tab
             group_dn                    text             tab
@@ -460,15 +460,15 @@ final class SettingTable {
             groups-autocreate           boolean          tab
             groups-claim                text             tab
             groups-overwrite            boolean          tab
-            issuer-url                  text             tab
+            issuer-url                  text             tab     place
             mode                        text             all
             password                    text             secret
-            port                        text             all
+            port                        text             all     place
             prompt                      text             tab
             query-userinfo              boolean          tab
             scopes                      text             tab
             secure                      boolean          tab
-            server[n]                   text             tab
+            server[n]                   text             tab     place
             sslversion                  text             tab
             sync-defaults-options       text             tab
             sync_attributes             text             tab
@@ -481,7 +481,7 @@ final class SettingTable {
             [notification]
             author                      text             tab
             body                        text             secret
-            disable                     boolean          all
+            disable                     boolean          all     availability
             expression                  text             tab     -> node in expression else remove-section
             from-address                text             tab
             header                      lines            shell   mask=header
@@ -537,11 +537,11 @@ final class SettingTable {
 
             [pci-mapping]
             live-migration-capable      boolean          tab
-            mdev                        boolean          tab
+            mdev                        boolean          tab     availability
 
             [pci-mapping usb-mapping dir-mapping]
-            description                 text             tab
-            map                         lines            tab     -> node in option:node else remove-section
+            description                 text             tab     free-text
+            map                         lines            tab     place -> node in option:node else remove-section
             """;
 
     /** The options inside values that are booleans, in whichever setting. */

@@ -54,6 +54,21 @@ class KnownSettingsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "STORAGE, path, true",
+        "STORAGE, disable, true",
+        "STORAGE, future, true",
+        "STORAGE, prune-backups, false",
+        "STORAGE, comment, false",
+        "VNET, tag, true",
+        "ZONE, mtu, false"
+    })
+    void shouldTellWhichEditsCanTakeAnObjectFromItsUsers(
+            ObjectKind kind, String setting, boolean can) {
+        assertEquals(can, KnownSettings.mayAffectUsers(kind, setting));
+    }
+
     private static String exampleOf(SettingRow row) {
         return row.name().replace(SettingRow.NUMBER, "12").replace(SettingRow.ANY, "x");
     }

@@ -2,7 +2,6 @@ package org.jpmxcfs.fuse.history.undo.plan;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -68,19 +67,8 @@ public record DiskExchanges(
                 || !old.substring(old.indexOf(':')).equals(next.substring(next.indexOf(':')))) {
             return false;
         }
-        Optional<Map<String, String>> place = storage(next).map(DiskExchanges::place);
-        return place.isPresent() && place.equals(storage(old).map(DiskExchanges::place));
-    }
-
-    /** The settings of a storage that may say where its data are. */
-    private static Map<String, String> place(Section storage) {
-        Map<String, String> place = new HashMap<>(storage.properties());
-        place.put("type", storage.type());
-        place.remove("content");
-        if (Set.of("nfs", "cifs").contains(storage.type())) {
-            place.remove("path"); // only a mount point, which has the name of the storage
-        }
-        return place;
+        Optional<Map<String, String>> place = storage(next).map(StorageTypes::placeOf);
+        return place.isPresent() && place.equals(storage(old).map(StorageTypes::placeOf));
     }
 
     private Optional<Section> storage(String volume) throws IOException {
