@@ -298,17 +298,12 @@ final class AllowList {
             List<SettingChange> settings =
                     object.settings().stream()
                             .filter(setting -> setting.after().isPresent())
-                            .map(setting -> with(setting, Optional.empty(), setting.after()))
+                            .map(setting -> setting.with(Optional.empty(), setting.after()))
                             .toList();
             if (!settings.isEmpty()) {
                 later.add(new ObjectChange(object.key(), object.effect(), settings));
             }
         }
         return later;
-    }
-
-    private static SettingChange with(
-            SettingChange setting, Optional<String> before, Optional<String> after) {
-        return new SettingChange(setting.name(), setting.form(), before, after);
     }
 }

@@ -253,10 +253,16 @@ public record HistoryTab(
             throw new RefusedException("there is no change " + number, "reload the list");
         }
         Change change = found.get();
-        if (change.head().takeover().isPresent()
-                || change.files().stream().anyMatch(ChangedFile::isOfGuest)
-                || !allowed.showsAllOf(change)) {
-            return TabPlan.forShell(node, change);
+        if (change.head().takeover().isPresent()) {
+            return TabPlan.forShell(
+                    node,
+                    change,
+                    "it is the difference that a gap has left, which may mix several changes");
+        } else if (!allowed.showsAllOf(change)) {
+            return TabPlan.forShell(node, change, TabPlan.HIDDEN);
+        } else if (change.files().stream().anyMatch(ChangedFile::isOfGuest)) {
+            return TabPlan.forShell(
+                    node, change, "it has also changed the configuration of a guest");
         }
         // Reasons and findings may name objects of any kind.
         String reason =
@@ -276,7 +282,7 @@ public record HistoryTab(
         } catch (RefusedException refused) {
             // To the planner, an object that ordinary requests have brought back is another one.
             if (TabPlan.isOutOfEffect(change, tree)) {
-                return new TabPlan(node, List.of(), List.of(), TabPlan.commandFor(change), true);
+                return TabPlan.undone(node, change);
             }
             throw new RefusedException(
                     user.auditsEverything() ? refused.reason() : reason,

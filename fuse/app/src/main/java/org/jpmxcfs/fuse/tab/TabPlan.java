@@ -2,11 +2,13 @@ package org.jpmxcfs.fuse.tab;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -15,16 +17,20 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
-import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests;
-import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests.Call;
+import org.jpmxcfs.fuse.history.undo.reversal.NoRequestException;
+import org.jpmxcfs.fuse.history.undo.reversal.RequestPlanner;
+import org.jpmxcfs.fuse.history.undo.reversal.RequestPlanner.Call;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.KeyedItems;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 
 /**
@@ -35,18 +41,38 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
  * @param steps in the order to send them
  * @param command does the undo in a root shell; it is the only way if there are no steps
  * @param undone whether nothing is left to set back
+ * @param reason why the tab cannot undo the change; empty if it has steps, or is undone
  */
 public record TabPlan(
-        String source, List<Edit> objects, List<Step> steps, String command, boolean undone) {
+        String source,
+        List<Edit> objects,
+        List<Step> steps,
+        String command,
+        boolean undone,
+        String reason) {
+    static final String HIDDEN =
+            "it involves a secret, a file without settings, or something that you may not see";
 
     /** The fields are as in {@link TabChanges.Row}. */
     public record Edit(String object, String kind, String action, List<Setting> settings) {}
 
-    /** A {@link ReversibleRequests.Step}, with its change in words. */
-    public record Step(String text, Call call, List<Call> back) {}
+    /** A {@link RequestPlanner.Step}, with its change in words and its digest as a parameter. */
+    public record Step(String text, Call call, List<Call> back) {
+        static Step of(RequestPlanner.Step step) {
+            Call call =
+                    step.digest()
+                            .map(digest -> new Call(step.call().request().with("digest", digest)))
+                            .orElse(step.call());
+            return new Step(wordsFor(step.change()), call, step.back());
+        }
+    }
 
-    static TabPlan forShell(String source, Change change) {
-        return new TabPlan(source, List.of(), List.of(), commandFor(change), false);
+    static TabPlan forShell(String source, Change change, String reason) {
+        return new TabPlan(source, List.of(), List.of(), commandFor(change), false, reason);
+    }
+
+    static TabPlan undone(String source, Change change) {
+        return new TabPlan(source, List.of(), List.of(), commandFor(change), true, "");
     }
 
     static String commandFor(Change change) {
@@ -57,7 +83,7 @@ public record TabPlan(
     static TabPlan of(
             String source, Change change, UndoPlan plan, AllowList allowed, GuestFinder guests)
             throws IOException {
-        Map<ObjectKey, String> guestRoutes = guestRoutes(change, guests);
+
         List<ObjectKey> shown = allowed.objectsOf(change).stream().map(ChangedObject::key).toList();
         List<Edit> edits = new ArrayList<>();
         List<Step> steps = new ArrayList<>();
@@ -65,22 +91,26 @@ public record TabPlan(
             if (action.present().isEmpty() && action.wanted().isEmpty()) {
                 continue; // a directory
             }
-            Optional<List<ReversibleRequests.Step>> own =
-                    ReversibleRequests.of(
-                            action.path(),
-                            action.present(),
-                            action.wanted(),
-                            plan.files().target().files().readIfFile(FirewallFile.OF_CLUSTER),
-                            key -> Optional.ofNullable(guestRoutes.get(key)));
-            if (own.isEmpty()) {
-                return forShell(source, change);
+            List<RequestPlanner.Step> own;
+            try {
+                own =
+                        RequestPlanner.forTab(
+                                action.path(),
+                                action.present(),
+                                action.wanted(),
+                                plan.files().target().files().readIfFile(FirewallFile.OF_CLUSTER),
+                                guestRoute(action.path(), change, guests));
+            } catch (NoRequestException noWay) {
+                boolean isShown =
+                        change.files().stream().anyMatch(file -> file.path().equals(action.path()));
+                return forShell(source, change, isShown ? noWay.getMessage() : HIDDEN);
             }
-            for (ReversibleRequests.Step step : own.get()) {
+            for (RequestPlanner.Step step : own) {
                 if (!shown.contains(step.change().key().withSection(""))
                         && !allowed.mayRead(step.change().key())) {
-                    return forShell(source, change);
+                    return forShell(source, change, HIDDEN);
                 }
-                steps.add(new Step(wordsFor(step.change()), step.call(), step.back()));
+                steps.add(Step.of(step));
             }
             for (ObjectChange object :
                     ObjectFile.changes(action.path(), action.present(), action.wanted())) {
@@ -88,23 +118,23 @@ public record TabPlan(
                     continue;
                 } else if (!shown.contains(object.key().withSection(""))
                         || !AllowList.showsValues(object)) {
-                    return forShell(source, change);
+                    return forShell(source, change, HIDDEN);
                 }
                 ObjectKey key = object.key();
                 edits.add(
                         new Edit(
                                 key.toString(),
                                 key.kind().label(),
-                                verb(object),
+                                object.effect().verb(),
                                 object.settings().stream()
                                         .map(it -> TabRows.setting("", it))
                                         .toList()));
             }
         }
-        return new TabPlan(source, edits, steps, commandFor(change), steps.isEmpty());
+        return new TabPlan(source, edits, steps, commandFor(change), steps.isEmpty(), "");
     }
 
-    /** Whether all objects of a change are as they were before it. */
+    /** Whether all that a change has touched is as it was before, whatever else came later. */
     static boolean isOutOfEffect(Change change, SharedFiles tree) throws IOException {
         for (ChangedFile file : change.files()) {
             Optional<ObjectFile> present =
@@ -125,23 +155,56 @@ public record TabPlan(
         }
         Map<String, String> values = object.map(ConfigObject::settings).orElse(Map.of());
         return edit.settings().stream()
-                .allMatch(it -> it.before().equals(Optional.ofNullable(values.get(it.name()))));
+                .allMatch(
+                        it ->
+                                isAsBefore(
+                                        edit.key(),
+                                        it,
+                                        Optional.ofNullable(values.get(it.name()))));
     }
 
-    /** By the sections of their firewalls. A destroyed guest has none: its id may be reused. */
-    private static Map<ObjectKey, String> guestRoutes(Change change, GuestFinder guests)
+    private static boolean isAsBefore(ObjectKey key, SettingChange change, Optional<String> now) {
+        if (change.before().equals(now)) {
+            return true;
+        }
+        if (change.form() != ValueForm.LINES) {
+            KeyedItems items = new KeyedItems(key.kind(), change.name());
+            return items.touchedBy(change, now).equals(items.touchedBy(change, change.before()));
+        }
+        SettingChange since = change.with(change.before(), now);
+        if (!Collections.disjoint(since.added(), change.added())
+                || !Collections.disjoint(since.removed(), change.removed())) {
+            return false;
+        }
+        // A line that is back must be in its place. If none came or went, the change moved some.
+        List<String> earlier = new ArrayList<>(ValueForm.LINES.itemsOf(change.before()));
+        List<String> later = new ArrayList<>(ValueForm.LINES.itemsOf(now));
+        since.removed().forEach(earlier::remove);
+        since.added().forEach(later::remove);
+        Set<String> placed =
+                Set.copyOf(
+                        change.added().isEmpty() && change.removed().isEmpty()
+                                ? earlier
+                                : change.removed());
+        return IntStream.range(0, earlier.size())
+                .allMatch(
+                        i ->
+                                !placed.contains(earlier.get(i))
+                                        || earlier.get(i).equals(later.get(i)));
+    }
+
+    /** The route of the guest that owns a file. A destroyed one has none: its id may be reused. */
+    private static Optional<String> guestRoute(String path, Change change, GuestFinder guests)
             throws IOException {
-        Map<ObjectKey, String> routes = new HashMap<>();
         for (ChangedFile file : change.files()) {
-            if (file.guest().isPresent()) {
+            if (file.path().equals(path) && file.guest().isPresent()) {
                 GuestLife guest = guests.of(file.guest().get());
                 if (!guest.isDestroyed() && !AllowList.isFromBefore(file, guest)) {
-                    file.objects()
-                            .forEach(it -> routes.put(it.key(), ProxmoxApi.route(guest.path())));
+                    return Optional.of(ProxmoxApi.route(guest.path()));
                 }
             }
         }
-        return routes;
+        return Optional.empty();
     }
 
     private static String wordsFor(ObjectChange change) {
@@ -149,14 +212,8 @@ public record TabPlan(
                 change.settings().stream()
                         .map(setting -> SettingWords.of(change.key().kind(), setting))
                         .collect(Collectors.joining(", "));
-        return change.key() + ": " + (change.effect() == Effect.CHANGED ? settings : verb(change));
-    }
-
-    private static String verb(ObjectChange change) {
-        return switch (change.effect()) {
-            case ADDED -> "created";
-            case REMOVED -> "removed";
-            case CHANGED -> "changed";
-        };
+        return change.key()
+                + ": "
+                + (change.effect() == Effect.CHANGED ? settings : change.effect().verb());
     }
 }

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.change.UndoNote;
-import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests.Call;
+import org.jpmxcfs.fuse.history.undo.reversal.RequestPlanner.Call;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
@@ -61,43 +62,127 @@ class TabPlanTest {
                     user.cfg; pool:p::100::~pool:q::::; pool:p::::~pool:q::100::; \
                         set /pools delete=1 poolid=q vms=100, set /pools poolid=p vms=100
                     user.cfg; ''; pool:p::::; delete /pools poolid=p
-                    user.cfg; acl:1:/pool/p:bob@pve:PVEAdmin:; pool:p::::~acl:1:/pool/p:bob@pve:PVEAdmin:; ''
                     user.cfg; group:g:bob@pve::~group:h:bob@pve::; group:g:bob@pve::; \
                         create /access/groups groupid=h, set /access/users/bob@pve groups=g,h
                     user.cfg; role:R:VM.Audit:; role:R:Sys.Modify,VM.Audit:; set /access/roles/R privs=VM.Audit
                     user.cfg; token:bob@pve!t:0:1::; token:bob@pve!t:0:0:x:; set /access/users/bob@pve/token/t comment= privsep=1
-                    user.cfg; user:eve@pve:1:0::::::; ''; ''
                     datacenter.cfg; keyboard: de; language: en; set /cluster/options delete=language keyboard=de
-                    datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; ''
-                    datacenter.cfg; new-option: SECRET; keyboard: de; ''
                     firewall/100.fw; [RULES]~IN DROP; [RULES]~IN SSH(ACCEPT) -i net0~IN DROP; delete ./rules/0
                     firewall/100.fw; [RULES]~IN DROP~IN SSH(ACCEPT) # a; [RULES]~IN DROP; \
                         create ./rules action=ACCEPT comment=a enable=0 macro=SSH type=in, set ./rules/0 moveto=2, set ./rules/1 action=ACCEPT comment=a enable=1 macro=SSH type=in
                     firewall/100.fw; [RULES]~GROUP web; [RULES]; create ./rules action=web enable=1 type=group
                     mapping/usb.cfg; key~ map id=abcd:0001,node=node1; key~ description a~ map id=abcd:0001,node=node1; \
-                        set /cluster/mapping/usb/key delete=description map=id=abcd:0001,node=node1
+                        set /cluster/mapping/usb/key delete=description digest=FILE map=id=abcd:0001,node=node1
                     firewall/100.fw; [RULES]~IN DROP; [RULES]~|IN DROP -p tcp; set ./rules/0 action=DROP delete=proto enable=1 type=in
                     firewall/100.fw; [RULES]~IN DROP~IN ACCEPT~IN REJECT; [RULES]~IN ACCEPT~IN REJECT~IN DROP; set ./rules/2 moveto=0
-                    firewall/100.fw; [RULES]~IN DROP~OUT DROP; [RULES]~IN ACCEPT~OUT ACCEPT; ''
-                    firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0~[RULES]~IN DROP; ''
                     firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0; set ./options enable=1
                     firewall/100.fw; [ALIASES]~a 10.0.0.1 # b; [ALIASES]; create ./aliases cidr=10.0.0.1 comment=b name=a
                     firewall/100.fw; [IPSET lan]; [IPSET lan]~!10.0.0.0/8; delete ./ipset/lan/10.0.0.0/8
-                    priv/storage/nas.pw; ''; ''; ''
+                    storage.cfg; dir: aa~ content iso; dir: aa~ content iso~ disable; set /storage/aa delete=disable digest=FILE
+                    ha/resources.cfg; vm: 100; vm: 100~ state stopped; set /cluster/ha/resources/vm:100 delete=state digest=FILE
+                    ha/rules.cfg; node-affinity: r; node-affinity: r~ strict 1; \
+                        set /cluster/ha/rules/r delete=strict digest=FILE type=node-affinity
+                    ha/rules.cfg; node-affinity: r; node-affinity: s; \
+                        delete /cluster/ha/rules/s, create /cluster/ha/rules rule=r type=node-affinity
+                    sdn/zones.cfg; simple: z; simple: z~ mtu 9000; set /cluster/sdn/zones/z delete=mtu digest=FILE
+                    jobs.cfg; vzdump: j~ notes-template a~ storage local; vzdump: j~ notes-template b~ storage local; \
+                        set /cluster/backup/j notes-template=a storage=local
                     """)
-    void shouldPlanRequestsOrElseTheCommand(String path, String before, String after, String sent)
+    void shouldPlanRequestsThatCanBeSetBack(String path, String before, String after, String sent)
             throws IOException {
+        TabPlan plan = planOf(path, before, after);
+
+        String digest = ProxmoxApi.digest(history.tab().tree().read(path).orElseThrow());
+        assertEquals(
+                sent.replace("FILE", digest),
+                text(plan.steps().stream().map(TabPlan.Step::call).toList()));
+        assertTrue(plan.steps().stream().noneMatch(step -> step.back().isEmpty()));
+        assertEquals("", plan.reason());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    user.cfg; acl:1:/pool/p:bob@pve:PVEAdmin:; pool:p::::~acl:1:/pool/p:bob@pve:PVEAdmin:; also remove the permissions
+                    user.cfg; user:eve@pve:1:0::::::; ''; an object of the kind user is created
+                    user.cfg; pool:1st::::; ''; no pool whose id does not begin with a letter
+                    user.cfg; role:R:VM.Audit,VM.Monitor:; ''; has retired
+                    jobs.cfg; vzdump: 1st; ''; no job whose id does not begin with a letter
+                    jobs.cfg; vzdump: j~ protected 1; vzdump: j; protected only together with storage
+                    storage.cfg; dir: aa~ path /a; dir: aa~ path /b; no safe request sets path
+                    storage.cfg; # mine~dir: aa; # mine~dir: aa~ disable; storage.cfg has or would get a comment
+                    datacenter.cfg; http_proxy: http://a:SECRET@b; keyboard: de; a secret
+                    datacenter.cfg; new-option: SECRET; keyboard: de; you may not see
+                    firewall/100.fw; [RULES]~IN DROP~OUT DROP; [RULES]~IN ACCEPT~OUT ACCEPT; several edits of a firewall
+                    firewall/100.fw; [OPTIONS]~enable: 1; [OPTIONS]~enable: 0~[RULES]~IN DROP; several edits of a firewall
+                    firewall/100.fw; [RULES]~IN DROP -source dc/gone; [RULES]~IN DROP -source dc/gone~OUT DROP; does not read as it is written
+                    nodes/node1/qemu-server/100.conf; name: a; name: b; the configuration of a guest
+                    priv/storage/nas.pw; ''; ''; a secret
+                    """)
+    void shouldGiveTheReasonAndTheCommandWhereItHasNoRequests(
+            String path, String before, String after, String reason) throws IOException {
+        TabPlan plan = planOf(path, before, after);
+
+        assertEquals(List.of(), plan.steps());
+        assertTrue(plan.reason().contains(reason), plan::reason);
+        assertTrue(plan.command().matches("jpmxcfs undo [a-z]{8}"), plan.command());
+        assertFalse(plan.undone() || plan.toString().contains("SECRET"), plan::toString);
+    }
+
+    private TabPlan planOf(String path, String before, String after) throws IOException {
         String head = path.equals("user.cfg") ? BOB : "";
         history.save("a@pve", path, head + before.replace('~', '\n') + "\n");
         long change = history.save("a@pve", path, head + after.replace('~', '\n') + "\n\n");
         TabUser reader = user("a@pve", "/=Sys.Audit,Sys.Syslog /*=" + AUDIT + " /vms/100=VM.Audit");
+        return history.tab().plan(reader, change);
+    }
 
-        TabPlan plan = history.tab().plan(reader, change);
+    @Test
+    void shouldPlanForAFirewallAlthoughAnotherHasAStaleRule() throws IOException {
+        history.save("a@pve", "firewall/cluster.fw", "[RULES]\nIN DROP -source dc/renamed\n");
+        long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
 
-        assertEquals(sent, text(plan.steps().stream().map(TabPlan.Step::call).toList()));
-        assertTrue(plan.steps().stream().noneMatch(step -> step.back().isEmpty()));
-        assertTrue(plan.command().matches("jpmxcfs undo [a-z]{8}"), plan.command());
-        assertFalse(plan.undone() || plan.toString().contains("SECRET"), plan::toString);
+        assertEquals(1, history.tab().plan(OWNER, change).steps().size());
+    }
+
+    /** The versions are before the change, after it, after a later one, and after its undo. */
+    @ParameterizedTest
+    @CsvSource({
+        "b a, a, c a, c b a, true",
+        "a b c, a c, d a c, d a b c, true",
+        "a, b a, c b a, c a, true",
+        "a b, b a, c b a, c a b, true",
+        "a b c, a c, d a c, d b a c, false"
+    })
+    void shouldCallAChangeOfRulesUndoneInSpiteOfLaterOnes(
+            String before, String after, String later, String now, boolean isUndone)
+            throws IOException {
+        history.save("a@pve", FIREWALL, rules(before));
+        long change = history.save("a@pve", FIREWALL, rules(after));
+        history.save("a@pve", FIREWALL, rules(later));
+        history.save("a@pve", FIREWALL, rules(now));
+
+        if (isUndone) {
+            assertTrue(history.tab().plan(OWNER, change).undone());
+        } else {
+            assertTrue(refusal(OWNER, change).reason().contains("cannot be undone"));
+        }
+    }
+
+    private static String rules(String names) {
+        return "[RULES]\n" + names.replaceAll("(\\w) ?", "IN DROP # $1\n");
+    }
+
+    @Test
+    void shouldCallAChangeOfAListUndoneInSpiteOfLaterItems() throws IOException {
+        history.save("a@pve", "user.cfg", "role:R:VM.Audit,VM.Backup:\n");
+        long change = history.save("a@pve", "user.cfg", "role:R:VM.Audit:\n");
+        history.save("a@pve", "user.cfg", "role:R:VM.Audit,VM.Clone:\n");
+        history.save("a@pve", "user.cfg", "role:R:VM.Audit,VM.Backup,VM.Clone:\n");
+
+        assertTrue(history.tab().plan(AUDITOR, change).undone());
     }
 
     @Test

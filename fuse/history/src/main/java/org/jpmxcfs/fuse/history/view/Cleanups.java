@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
@@ -23,9 +22,6 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
  * reads the file, so they vanish with the next save, whoever asks for that.
  */
 final class Cleanups {
-    /** Privileges that a release of Proxmox VE has removed. */
-    private static final Set<String> RETIRED = Set.of("VM.Monitor");
-
     private final DerivedDatabase database;
     private final ChangedFile file;
 
@@ -60,7 +56,8 @@ final class Cleanups {
             if (losesOnlyPrivileges(edit)
                     && (isAboutOthers
                             || (roleCount > 1
-                                    && RETIRED.containsAll(edit.settings().get(0).removed())))) {
+                                    && UserFile.RETIRED_PRIVILEGES.containsAll(
+                                            edit.settings().get(0).removed())))) {
                 found.add(new CleanedUp(edit, Optional.empty(), Optional.empty()));
             }
         }

@@ -66,7 +66,7 @@ public final class ConfigCheck {
             files.update(FirewallFile.OF_CLUSTER, clusterFirewall); // has names that the others use
         }
         files.update(path, Optional.of(content));
-        return files.dropped().isEmpty()
+        return files.isReadWhole(path)
                 && files.users().stream().noneMatch(UserFile.Entry::hasNewerFields)
                 && SettingsCheck.of(files).isEmpty()
                 && new ReferenceCheck(files)

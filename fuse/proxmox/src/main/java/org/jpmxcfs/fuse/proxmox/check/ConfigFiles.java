@@ -174,6 +174,11 @@ final class ConfigFiles {
         return byPath.values().stream().flatMap(List::stream).toList();
     }
 
+    /** Whether a file that is no guest's has no fault of syntax. */
+    boolean isReadWhole(String path) {
+        return !contents.containsKey(path) || parsed(path).dropped().isEmpty();
+    }
+
     /** The guests, by path. */
     Collection<GuestFacts> guests() {
         return guests.values();

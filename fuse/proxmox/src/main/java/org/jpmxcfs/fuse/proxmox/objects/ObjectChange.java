@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.proxmox.objects;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,7 +20,12 @@ public record ObjectChange(ObjectKey key, Effect effect, List<SettingChange> set
     public enum Effect {
         ADDED,
         REMOVED,
-        CHANGED
+        CHANGED;
+
+        /** As in "the pool is created". */
+        public String verb() {
+            return this == ADDED ? "created" : name().toLowerCase(Locale.ROOT);
+        }
     }
 
     public ObjectChange {
@@ -28,6 +34,15 @@ public record ObjectChange(ObjectKey key, Effect effect, List<SettingChange> set
 
     public Optional<SettingChange> setting(String name) {
         return settings.stream().filter(setting -> setting.name().equals(name)).findFirst();
+    }
+
+    /** The change that takes this one back. */
+    public ObjectChange reversed() {
+        Effect opposite = effect == Effect.ADDED ? Effect.REMOVED : Effect.ADDED;
+        return new ObjectChange(
+                key,
+                effect == Effect.CHANGED ? effect : opposite,
+                settings.stream().map(it -> it.with(it.after(), it.before())).toList());
     }
 
     /** What differs between two sets of objects, those of the later one first. */

@@ -12,6 +12,11 @@ import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 public record SettingChange(
         String name, ValueForm form, Optional<String> before, Optional<String> after) {
 
+    /** A change of the same setting between other values. */
+    public SettingChange with(Optional<String> from, Optional<String> to) {
+        return new SettingChange(name, form, from, to);
+    }
+
     /** The items that only the later value has. */
     public List<String> added() {
         return onlyIn(after, before);

@@ -74,6 +74,14 @@ public enum ObjectKind {
         return this == SECTION || !sectionFile.isEmpty();
     }
 
+    /** Whether its objects are lines of {@code user.cfg}. */
+    public boolean isInUserFile() {
+        return switch (this) {
+            case USER, TOKEN, GROUP, POOL, ROLE, PERMISSION, ACCESS -> true;
+            default -> false;
+        };
+    }
+
     public boolean isGuest() {
         return this == VM || this == CONTAINER;
     }

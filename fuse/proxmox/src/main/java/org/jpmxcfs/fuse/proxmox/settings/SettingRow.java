@@ -12,6 +12,7 @@ import java.util.Set;
  * @param name as in the table, such as {@code scsi[n]}
  * @param defaultKey of a property string: the option that may be written without its key, or ""
  * @param secretPart names the part of the value that is secret, if only a part is
+ * @param needs the setting that a request to the API has to send along with this one
  */
 public record SettingRow(
         Set<ObjectKind> kinds,
@@ -21,6 +22,7 @@ public record SettingRow(
         Audience audience,
         Set<Trait> traits,
         Optional<String> secretPart,
+        Optional<String> needs,
         Optional<Referent> referent) {
 
     /** Ends the name of a row for numbered settings. */
@@ -66,7 +68,9 @@ public record SettingRow(
         /** It says where the object's data are, or what the object is connected to. */
         PLACE,
         /** It says whether, where or for what the object may be used. */
-        AVAILABILITY
+        AVAILABILITY,
+        /** Of a storage: the API edits it, and its plugin then rewrites no secret. */
+        ADJUSTABLE
     }
 
     /**
@@ -86,9 +90,12 @@ public record SettingRow(
         }
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
         Optional<String> secretPart = Optional.empty();
+        Optional<String> needs = Optional.empty();
         for (String word : words.subList(3, end)) {
             if (word.startsWith("mask=")) {
                 secretPart = Optional.of(word.substring("mask=".length()));
+            } else if (word.startsWith("needs=")) {
+                needs = Optional.of(word.substring("needs=".length()));
             } else {
                 traits.add(Trait.valueOf(constantOf(word)));
             }
@@ -102,6 +109,7 @@ public record SettingRow(
                 Audience.valueOf(constantOf(words.get(2))),
                 Set.copyOf(traits),
                 secretPart,
+                needs,
                 arrow < 0
                         ? Optional.empty()
                         : Optional.of(referentIn(words.subList(arrow + 1, words.size()))));

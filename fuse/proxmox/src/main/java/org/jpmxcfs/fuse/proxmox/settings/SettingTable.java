@@ -17,6 +17,7 @@ package org.jpmxcfs.fuse.proxmox.settings;
  * then, where they apply:
  *   TRAIT       see {@link SettingRow.Trait}
  *   mask=PART   the part of the value that is secret; see SecretSettings
+ *   needs=NAME  the setting that a request has to send along with this one
  *   -> TARGET [in PLACE] [else ACTION]
  *               what the value names, where if it is not a list of names, and what happens
  *               when all of that is gone (by default nothing); see Reference. Not for
@@ -268,7 +269,7 @@ final class SettingTable {
             maxfiles                    text             tab
             mode                        text             all
             node                        text             all     -> node else remove-section
-            notes-template              text             tab     free-text
+            notes-template              text             tab     free-text needs=storage
             notification-mode           text             tab
             notification-policy         text             tab
             notification-target         text             tab
@@ -276,7 +277,7 @@ final class SettingTable {
             performance                 options          tab
             pigz                        text             tab
             pool                        text             all     -> pool
-            protected                   boolean          tab
+            protected                   boolean          tab     needs=storage
             prune-backups               options          all     indivisible
             purge                       boolean          tab
             quiet                       boolean          tab
@@ -297,16 +298,16 @@ final class SettingTable {
             [storage]
             base                        text             tab     availability -> storage in volume-id
             blocksize                   text             tab
-            bwlimit                     text             all
+            bwlimit                     text             all     adjustable
             comstar_hg                  text             tab
             comstar_tg                  text             tab
-            content                     set              all     never-empty availability
+            content                     set              all     never-empty availability adjustable
             content-dirs                text             tab     place
             create-base-path            boolean          tab
             create-subdirs              boolean          tab
             data-pool                   text             tab     place
             datastore                   text             all     place
-            disable                     boolean          all     availability
+            disable                     boolean          all     availability adjustable
             domain                      text             tab
             encryption-key              text             secret
             export                      text             all     place
@@ -321,14 +322,14 @@ final class SettingTable {
             lio_tpg                     text             tab
             managed-multipath           boolean          tab
             master-pubkey               text             tab
-            max-protected-backups       text             tab
+            max-protected-backups       text             tab     adjustable
             maxfiles                    text             tab
             mkdir                       boolean          tab
             monhost                     text             all     place
             mountpoint                  text             tab     availability
             namespace                   text             tab     place
             nocow                       boolean          tab
-            nodes                       set              all     availability -> node else remove-section
+            nodes                       set              all     availability adjustable -> node else remove-section
             nowritecache                boolean          tab
             on-volume-remove            options          tab
             options                     text             tab
@@ -339,13 +340,13 @@ final class SettingTable {
             portal                      text             all     place
             portals                     text             all     place
             preallocation               text             tab
-            prune-backups               options          all     indivisible
+            prune-backups               options          all     indivisible adjustable
             saferemove                  boolean          tab
             saferemove-stepsize         text             tab
             saferemove_throughput       text             tab
             server                      text             all     place
             share                       text             all     place
-            shared                      boolean          all     availability
+            shared                      boolean          all     availability adjustable
             skip-cert-verification      boolean          tab
             smbversion                  text             tab
             snapshot-as-volume-chain    boolean          tab     availability
@@ -536,11 +537,11 @@ final class SettingTable {
             reported-model              text             tab
 
             [pci-mapping]
-            live-migration-capable      boolean          tab
-            mdev                        boolean          tab     availability
+            live-migration-capable      boolean          tab     needs=map
+            mdev                        boolean          tab     availability needs=map
 
             [pci-mapping usb-mapping dir-mapping]
-            description                 text             tab     free-text
+            description                 text             tab     free-text needs=map
             map                         lines            tab     place -> node in option:node else remove-section
             """;
 

@@ -2,149 +2,80 @@ package org.jpmxcfs.fuse.history.undo.reversal;
 
 import static java.util.stream.Collectors.joining;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.history.undo.reversal.RequestPlanner.Step;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
-import org.jpmxcfs.fuse.proxmox.ProxmoxRequest.Method;
-import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
-import org.jpmxcfs.fuse.proxmox.objects.Escapes;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Names;
 
-/**
- * The requests that change a file of the cluster, such as {@code jobs.cfg}. A file goes through the
- * API as a whole or not at all, so that one write keeps related objects consistent.
- */
+/** Checks and takes back what the steps of the {@link RequestPlanner} do to a file. */
 final class ClusterUpdate implements ApiUpdate {
-    /** Each request takes a second or more. */
-    static final int REQUESTS_MAX = 20;
+    /** The files that define what the objects of a kind may name. */
+    private static final Map<ObjectKind, Set<String>> PREREQUISITES =
+            Map.of(
+                    ObjectKind.JOB, Set.of(UserFile.PATH),
+                    ObjectKind.HA_RESOURCE, Set.of("ha/groups.cfg"),
+                    ObjectKind.HA_RULE, Set.of("ha/resources.cfg"),
+                    ObjectKind.SUBNET, Set.of("sdn/ipams.cfg", "sdn/zones.cfg", "sdn/vnets.cfg"));
 
     private final String path;
     private final ObjectFile present;
     private final ObjectFile wanted;
+    private final List<Step> steps;
     private final List<ObjectChange> changes;
-    private final List<ProxmoxRequest> requests = new ArrayList<>();
 
-    private ClusterUpdate(String path, ObjectFile present, ObjectFile wanted) {
+    private ClusterUpdate(String path, Optional<byte[]> from, Optional<byte[]> to)
+            throws NoRequestException {
         this.path = path;
-        this.present = present;
-        this.wanted = wanted;
-        changes = ObjectChange.between(asInApi(present), asInApi(wanted));
+        present = RequestPlanner.readWhole(path, from, Optional.empty());
+        wanted = RequestPlanner.readWhole(path, to, Optional.empty());
+        steps = RequestPlanner.forShell(present, wanted);
+        changes =
+                ObjectChange.between(
+                        RequestPlanner.asInApi(present), RequestPlanner.asInApi(wanted));
     }
 
-    /** Empty if a change has no request, or if Proxmox's save would drop lines of the file. */
+    /** Empty if the file has to be written directly. */
     static Optional<ApiUpdate> of(String path, Optional<byte[]> present, Optional<byte[]> wanted) {
-        Optional<ObjectFile> from = readWhole(path, present, Optional.empty());
-        Optional<ObjectFile> to = readWhole(path, wanted, Optional.empty());
-        if (from.isEmpty() || to.isEmpty()) {
+        try {
+            ClusterUpdate update = new ClusterUpdate(path, present, wanted);
+            return update.steps.isEmpty() ? Optional.empty() : Optional.of(update);
+        } catch (NoRequestException noWay) {
             return Optional.empty();
         }
-        ClusterUpdate update = new ClusterUpdate(path, from.get(), to.get());
-        return update.planRequests() ? Optional.of(update) : Optional.empty();
-    }
-
-    /** Empty if Proxmox's save would drop lines of the file. */
-    static Optional<ObjectFile> readWhole(
-            String path, Optional<byte[]> content, Optional<byte[]> clusterFirewall) {
-        return ObjectFile.read(path, content)
-                .filter(ClusterUpdate::isPlain)
-                .filter(
-                        file ->
-                                content.stream()
-                                        .allMatch(
-                                                it ->
-                                                        ConfigCheck.isReadWhole(
-                                                                path, it, clusterFirewall)));
-    }
-
-    private static boolean isPlain(ObjectFile file) {
-        return file.otherLines().isEmpty()
-                && file.objects().values().stream().allMatch(ClusterUpdate::isKnown);
-    }
-
-    /**
-     * The API may refuse what is unknown here, and the save of an older node drops it. Only a
-     * subnet takes that risk, because nothing else registers it with the IPAM.
-     */
-    private static boolean isKnown(ConfigObject object) {
-        ObjectKind kind = object.key().kind();
-        return kind == ObjectKind.SUBNET
-                || (!kind.isUnknown()
-                        && object.settings().keySet().stream()
-                                .allMatch(name -> KnownSettings.find(kind, name).isPresent()));
-    }
-
-    /** Returns whether the requests do all changes. */
-    private boolean planRequests() {
-        // Removals come first, because a guest may move to another pool or rule.
-        List<ObjectChange> ordered = new ArrayList<>(changes);
-        ordered.sort(Comparator.comparing(ClusterUpdate::addsItems));
-        for (ObjectChange change : ordered) {
-            Optional<List<ProxmoxRequest>> own = requestsFor(change);
-            if (own.isEmpty() || requests.size() + own.get().size() > REQUESTS_MAX) {
-                return false;
-            }
-            requests.addAll(own.get());
-        }
-        requests.sort(Comparator.comparing(request -> !AccessRequests.leavesPool(request)));
-        return !requests.isEmpty();
-    }
-
-    private static boolean addsItems(ObjectChange change) {
-        return change.settings().stream().anyMatch(setting -> !setting.added().isEmpty());
-    }
-
-    private Optional<List<ProxmoxRequest>> requestsFor(ObjectChange change) {
-        ObjectKey key = change.key();
-        ConfigObject object = wanted.find(key).or(() -> present.find(key)).orElseThrow();
-        if (change.effect() == Effect.ADDED
-                && (key.kind() == ObjectKind.JOB || key.kind() == ObjectKind.POOL)
-                && !key.name().matches("(.*/)?[A-Za-z][^/:]*")) {
-            // Proxmox generates or keeps such ids, but does not accept them.
-            return Optional.empty();
-        }
-        return switch (key.kind()) {
-            case PERMISSION -> Optional.of(AccessRequests.ofPermission(change));
-            case POOL -> AccessRequests.ofPool(change);
-            default -> route().flatMap(it -> it.requestFor(change, object)).map(List::of);
-        };
-    }
-
-    private Optional<SectionRoute> route() {
-        return Optional.ofNullable(SectionRoute.TABLE.get(changes.get(0).key().kind()));
     }
 
     @Override
     public List<ProxmoxRequest> requests() {
-        return List.copyOf(requests);
+        return steps.stream().map(step -> step.call().request()).toList();
     }
 
     @Override
     public Optional<String> digest() {
-        return route().filter(it -> it.checksDigest() && requests.get(0).method() == Method.SET)
-                .flatMap(it -> present.content())
-                .map(ProxmoxApi::digest);
+        return steps.get(0).digest();
     }
 
     @Override
     public Set<String> prerequisites() {
-        return route().filter(it -> changes.stream().anyMatch(ClusterUpdate::addsItems))
-                .map(SectionRoute::prerequisites)
-                .orElse(Set.of());
+        boolean addsItems =
+                changes.stream()
+                        .flatMap(change -> change.settings().stream())
+                        .anyMatch(setting -> !setting.added().isEmpty());
+        return addsItems
+                ? PREREQUISITES.getOrDefault(changes.get(0).key().kind(), Set.of())
+                : Set.of();
     }
 
     /** The API leaves an empty file behind its last object. */
@@ -187,7 +118,7 @@ final class ClusterUpdate implements ApiUpdate {
             sent = object.isPresent() ? sent.with(object.get()) : sent.without(change.key());
         }
         ObjectFile result = SettingMerge.of(sent, present, read.get()).withTheirs();
-        boolean isAsBefore = isPlain(result) && present.changesTo(result).isEmpty();
+        boolean isAsBefore = RequestPlanner.isPlain(result) && present.changesTo(result).isEmpty();
         return isAsBefore ? present.content() : result.content();
     }
 
@@ -244,32 +175,9 @@ final class ClusterUpdate implements ApiUpdate {
                         : change.key().toString());
     }
 
-    /** The objects with their settings as the API takes them. */
-    static Map<ObjectKey, ConfigObject> asInApi(ObjectFile file) {
-        Map<ObjectKey, ConfigObject> objects = new LinkedHashMap<>(file.objects());
-        objects.replaceAll(
-                (key, object) -> {
-                    Map<String, String> settings = new LinkedHashMap<>(object.settings());
-                    if (key.kind() == ObjectKind.JOB) {
-                        settings.computeIfPresent("comment", (name, text) -> decoded(text));
-                    } else if (key.kind() == ObjectKind.HA_RULE) {
-                        // This route decodes the comment itself, and ignores disable=0.
-                        settings.computeIfPresent(
-                                "comment", (name, text) -> Escapes.encode(decoded(text)));
-                        settings.remove("disable", "0");
-                    }
-                    return new ConfigObject(key, settings);
-                });
-        return objects;
-    }
-
-    private static String decoded(String text) {
-        return Escapes.decode(Names.ofText(text));
-    }
-
     /** An edit of a job's guests deletes {@code all 0}, which means the same as no such line. */
     private static Map<ObjectKey, ConfigObject> comparable(ObjectFile file) {
-        Map<ObjectKey, ConfigObject> objects = asInApi(file);
+        Map<ObjectKey, ConfigObject> objects = RequestPlanner.asInApi(file);
         objects.replaceAll(
                 (key, object) -> {
                     Map<String, String> settings = new LinkedHashMap<>(object.settings());

@@ -10,16 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests.Call;
-import org.jpmxcfs.fuse.history.undo.reversal.ReversibleRequests.Step;
+import org.jpmxcfs.fuse.history.undo.reversal.RequestPlanner.Call;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
@@ -32,48 +31,15 @@ final class FirewallRequests {
     private static final String COMMENT = "comment";
     private static final String DISABLED = "|";
 
-    private final ObjectKey key;
-    private final String firewall;
+    private FirewallRequests() {}
 
-    private FirewallRequests(ObjectKey key, String firewall) {
-        this.key = key;
-        this.firewall = firewall;
-    }
-
-    static Optional<List<Step>> of(
-            List<ObjectChange> changes, Function<ObjectKey, Optional<String>> guestRoutes) {
-        ObjectKey key = changes.get(0).key();
-        Optional<String> owner =
-                switch (key.kind()) {
-                    case CLUSTER_FIREWALL -> Optional.of("/cluster");
-                    case NODE_FIREWALL -> Optional.of("/nodes/" + key.name());
-                    default -> guestRoutes.apply(key);
-                };
-        return owner.filter(route -> changes.size() == 1 && !key.isUnknownSection())
-                .map(route -> new FirewallRequests(key, route + "/firewall").steps(changes.get(0)))
-                .filter(steps -> !steps.isEmpty());
-    }
-
-    /** None if there is no way. */
-    private List<Step> steps(ObjectChange change) {
-        List<Step> steps = new ArrayList<>();
-        for (ObjectChange part : parts(change)) {
-            Optional<Call> call = call(part);
-            if (call.isEmpty()) {
-                return List.of();
-            }
-            List<ObjectChange> back = parts(ReversibleRequests.reversed(part));
-            steps.add(
-                    new Step(
-                            part,
-                            call.get(),
-                            back.stream().flatMap(it -> call(it).stream()).toList()));
-        }
-        return steps;
+    static NoRequestException severalEdits() {
+        return new NoRequestException(
+                "it would take several edits of a firewall, and each state between them would be in effect");
     }
 
     /** Proxmox puts a new rule first, so it stays disabled until it has been moved to its place. */
-    private List<ObjectChange> parts(ObjectChange change) {
+    static List<ObjectChange> parts(ObjectChange change) {
         Optional<SettingChange> edit = change.setting(RULES).filter(it -> isOfOneSetting(change));
         List<String> before = ValueForm.LINES.itemsOf(edit.flatMap(SettingChange::before));
         List<String> after = ValueForm.LINES.itemsOf(edit.flatMap(SettingChange::after));
@@ -91,13 +57,13 @@ final class FirewallRequests {
                         .toList();
         List<ObjectChange> parts = new ArrayList<>();
         for (int i = 1; i < states.size(); i++) {
-            SettingChange rules =
-                    new SettingChange(
-                            RULES,
-                            ValueForm.LINES,
-                            Optional.of(ValueForm.LINES.join(states.get(i - 1))),
-                            Optional.of(ValueForm.LINES.join(states.get(i))));
-            parts.add(new ObjectChange(key, Effect.CHANGED, List.of(rules)));
+            Optional<String> from = Optional.of(ValueForm.LINES.join(states.get(i - 1)));
+            Optional<String> to = Optional.of(ValueForm.LINES.join(states.get(i)));
+            parts.add(
+                    new ObjectChange(
+                            change.key(),
+                            Effect.CHANGED,
+                            List.of(edit.orElseThrow().with(from, to))));
         }
         return parts;
     }
@@ -106,40 +72,48 @@ final class FirewallRequests {
         return change.effect() == Effect.CHANGED && change.settings().size() == 1;
     }
 
-    private Optional<Call> call(ObjectChange part) {
+    /**
+     * The request for one of the {@link #parts}. The route of a guest's firewall lacks its guest.
+     */
+    static Call call(String route, Optional<String> guestRoute, ObjectChange part)
+            throws NoRequestException {
+        ObjectKey key = part.key();
+        if (key.isUnknownSection()) {
+            throw new NoRequestException("no request edits an unknown section of a firewall");
+        } else if (key.kind() == ObjectKind.GUEST_FIREWALL && guestRoute.isEmpty()) {
+            throw new NoRequestException("the guest of this firewall no longer exists");
+        }
         String[] section = key.section().split(" ", 2);
         boolean isSet = section[0].equals(FirewallLine.IPSET);
-        String all = firewall + "/" + (section[0].equals("group") ? "groups" : section[0]);
+        String all =
+                guestRoute.orElse("")
+                        + route
+                        + "/"
+                        + (section[0].equals("group") ? "groups" : section[0]);
         String own = section.length == 1 ? all : all + "/" + section[1];
-        Optional<ProxmoxRequest> request = Optional.empty();
+        Map<String, String> values = new TreeMap<>();
         if (section[0].equals(FirewallLine.OPTIONS)) {
-            request = Optional.of(ReversibleRequests.ofOptions(own, part));
+            part.settings().forEach(option -> ApiRoute.put(key.kind(), option, values));
+            return new Call(new ProxmoxRequest(SET, own, values));
         } else if (section.length == 2
                 && part.settings().stream().allMatch(it -> it.name().equals(COMMENT))) {
-            String comment = part.setting(COMMENT).flatMap(SettingChange::after).orElse("");
-            ProxmoxRequest create =
-                    new ProxmoxRequest(
-                            CREATE,
-                            all,
-                            Map.of(isSet ? "name" : "group", section[1], COMMENT, comment));
-            request =
-                    Optional.of(
-                            switch (part.effect()) {
-                                case ADDED -> create;
-                                case CHANGED -> create.with("rename", section[1]);
-                                case REMOVED -> new ProxmoxRequest(DELETE, own, Map.of());
-                            });
-        } else if (isOfOneSetting(part)) {
-            SettingChange setting = part.settings().get(0);
-            if (section[0].equals(FirewallLine.ALIASES)) {
-                request = Optional.of(ofAlias(own, setting));
-            } else if (isSet) {
-                request = ofMember(own, setting);
-            } else {
-                return ofRule(own, setting);
-            }
+            values.put(isSet ? "name" : "group", section[1]);
+            values.put(COMMENT, part.setting(COMMENT).flatMap(SettingChange::after).orElse(""));
+            ProxmoxRequest create = new ProxmoxRequest(CREATE, all, values);
+            return new Call(
+                    switch (part.effect()) {
+                        case ADDED -> create;
+                        case CHANGED -> create.with("rename", section[1]);
+                        case REMOVED -> new ProxmoxRequest(DELETE, own, Map.of());
+                    });
+        } else if (!isOfOneSetting(part)) {
+            throw severalEdits();
         }
-        return request.map(Call::new);
+        SettingChange setting = part.settings().get(0);
+        if (section[0].equals(FirewallLine.ALIASES)) {
+            return new Call(ofAlias(own, setting));
+        }
+        return isSet ? new Call(ofMember(own, setting)) : ofRule(own, setting);
     }
 
     private static ProxmoxRequest ofAlias(String route, SettingChange alias) {
@@ -153,7 +127,8 @@ final class FirewallRequests {
                 : new ProxmoxRequest(SET, route + "/" + alias.name(), values);
     }
 
-    private static Optional<ProxmoxRequest> ofMember(String route, SettingChange members) {
+    private static ProxmoxRequest ofMember(String route, SettingChange members)
+            throws NoRequestException {
         List<FirewallLine> added = members.added().stream().map(FirewallLine::of).toList();
         List<FirewallLine> removed = members.removed().stream().map(FirewallLine::of).toList();
         List<String> networks =
@@ -162,27 +137,27 @@ final class FirewallRequests {
                         .distinct()
                         .toList();
         if (networks.size() != 1 || added.size() > 1 || removed.size() > 1) {
-            return Optional.empty();
+            throw severalEdits();
         }
         String own = route + "/" + networks.get(0);
         if (added.isEmpty()) {
-            return Optional.of(new ProxmoxRequest(DELETE, own, Map.of()));
+            return new ProxmoxRequest(DELETE, own, Map.of());
         }
         FirewallLine line = added.get(0);
         Map<String, String> values =
                 Map.of("nomatch", line.isExclusion() ? "1" : "0", COMMENT, line.comment());
-        return Optional.of(
-                removed.isEmpty()
-                        ? new ProxmoxRequest(CREATE, route, values).with("cidr", line.member())
-                        : new ProxmoxRequest(SET, own, values));
+        return removed.isEmpty()
+                ? new ProxmoxRequest(CREATE, route, values).with("cidr", line.member())
+                : new ProxmoxRequest(SET, own, values);
     }
 
-    private static Optional<Call> ofRule(String route, SettingChange rules) {
+    private static Call ofRule(String route, SettingChange rules) throws NoRequestException {
         List<Map<String, String>> before = parameters(rules.before());
         List<Map<String, String>> after = parameters(rules.after());
-        return before.contains(Map.of()) || after.contains(Map.of())
-                ? Optional.empty()
-                : ofRule(route, before, after).map(it -> new Call(it, true, before));
+        if (before.contains(Map.of()) || after.contains(Map.of())) {
+            throw new NoRequestException("a rule of this firewall has a form that is unknown here");
+        }
+        return new Call(ofRule(route, before, after), true, before);
     }
 
     private static List<Map<String, String>> parameters(Optional<String> rules) {
@@ -191,41 +166,36 @@ final class FirewallRequests {
                 .toList();
     }
 
-    private static Optional<ProxmoxRequest> ofRule(
-            String route, List<Map<String, String>> before, List<Map<String, String>> after) {
+    private static ProxmoxRequest ofRule(
+            String route, List<Map<String, String>> before, List<Map<String, String>> after)
+            throws NoRequestException {
         int first = firstDifference(before, after);
-        if (after.size() > before.size()) {
-            return Optional.of(new ProxmoxRequest(CREATE, route, after.get(0)))
-                    .filter(it -> without(after, 0).equals(before));
-        } else if (after.size() < before.size()) {
-            return Optional.of(new ProxmoxRequest(DELETE, route + "/" + first, Map.of()))
-                    .filter(it -> without(before, first).equals(after));
-        } else if (first == before.size()) {
-            return Optional.empty();
-        }
         int last = before.size() - 1 - firstDifference(backwards(before), backwards(after));
-        if (first == last) {
+        String own = route + "/" + first;
+        if (after.size() > before.size() && without(after, 0).equals(before)) {
+            return new ProxmoxRequest(CREATE, route, after.get(0));
+        } else if (after.size() < before.size() && without(before, first).equals(after)) {
+            return new ProxmoxRequest(DELETE, own, Map.of());
+        } else if (after.size() != before.size()) {
+            throw severalEdits();
+        } else if (first == before.size()) {
+            throw new NoRequestException("only the spelling of a rule differs");
+        } else if (first == last) {
             Map<String, String> values = new TreeMap<>(after.get(first));
-            before.get(first).keySet().stream()
-                    .filter(name -> !after.get(first).containsKey(name))
-                    .forEach(
-                            name ->
-                                    values.merge(
-                                            "delete", name, (names, next) -> names + "," + next));
-            return Optional.of(new ProxmoxRequest(SET, route + "/" + first, values));
+            List<String> dropped = new ArrayList<>(before.get(first).keySet());
+            dropped.removeAll(values.keySet());
+            dropped.forEach(
+                    name -> values.merge("delete", name, (names, next) -> names + "," + next));
+            return new ProxmoxRequest(SET, own, values);
         }
         // A rule is moved in front of the one that has the given position now.
         if (with(without(before, first), last, before.get(first)).equals(after)) {
-            return Optional.of(
-                    new ProxmoxRequest(
-                            SET,
-                            route + "/" + first,
-                            Map.of("moveto", Integer.toString(last + 1))));
+            return new ProxmoxRequest(SET, own, Map.of("moveto", Integer.toString(last + 1)));
+        } else if (with(without(before, last), first, before.get(last)).equals(after)) {
+            return new ProxmoxRequest(
+                    SET, route + "/" + last, Map.of("moveto", Integer.toString(first)));
         }
-        return Optional.of(
-                        new ProxmoxRequest(
-                                SET, route + "/" + last, Map.of("moveto", Integer.toString(first))))
-                .filter(it -> with(without(before, last), first, before.get(last)).equals(after));
+        throw severalEdits();
     }
 
     private static <T> int firstDifference(List<T> one, List<T> other) {

@@ -80,8 +80,8 @@ class ClusterUpdateTest {
 
     @Test
     void shouldWriteManyChangesAtOnce() {
-        assertTrue(update("user.cfg", "|", grants(ClusterUpdate.REQUESTS_MAX)).isPresent());
-        assertTrue(update("user.cfg", "|", grants(ClusterUpdate.REQUESTS_MAX + 1)).isEmpty());
+        assertTrue(update("user.cfg", "|", grants(RequestPlanner.REQUESTS_MAX)).isPresent());
+        assertTrue(update("user.cfg", "|", grants(RequestPlanner.REQUESTS_MAX + 1)).isEmpty());
     }
 
     private static String grants(int count) {
