@@ -11,12 +11,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
+import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.tab.TabPlan;
+import org.jpmxcfs.fuse.tab.TabRequests;
+import org.jpmxcfs.fuse.tab.TabUser;
 import org.jpmxcfs.log.util.Polling;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -103,7 +108,28 @@ public final class GrowthBenchmark implements Callable<Integer> {
         node.measure("health after a change", "health", mount);
         node.measure("check", "check", mount);
         node.measure("undo of one setting", "undo", change, "--yes", "--mount=" + mount);
+        measureTabPlan(node, cluster);
         measureSelection(node);
+    }
+
+    private void measureTabPlan(Node node, SampleCluster cluster)
+            throws IOException, InterruptedException {
+        cluster.changePermission(0);
+        Set<String> audit = Set.of("Sys.Audit");
+        TabUser auditor = new TabUser("root@pam", Map.of("/", audit, "/*", audit));
+        TabRequests.PlanWholeUndo request =
+                new TabRequests.PlanWholeUndo(auditor, node.daemon.appliedIndex(), false);
+        node.run(0, "history", "-n", "1", node.data);
+        node.awaitIdle();
+        node.measure(
+                "tab's plan for a permission",
+                () -> {
+                    TabPlan plan = ControlClient.ask(node.daemon.mountPoint(), request);
+                    if (plan.steps().isEmpty()) {
+                        throw new IOException("the tab has no plan: " + plan.reason());
+                    }
+                    return 0;
+                });
     }
 
     /** An edit of each guest, after the creation of a storage that a later guest uses. */
@@ -154,6 +180,11 @@ public final class GrowthBenchmark implements Callable<Integer> {
         rows.computeIfAbsent(row, name -> new ArrayList<>()).add("%28s".formatted(text));
     }
 
+    /** Returns the peak of resident memory of its command in MiB, or 0 if it runs none. */
+    private interface Measured {
+        long run() throws IOException, InterruptedException;
+    }
+
     /** Runs commands beside one daemon. */
     private final class Node {
         private final Daemon daemon;
@@ -172,10 +203,14 @@ public final class GrowthBenchmark implements Callable<Integer> {
 
         void measure(int status, String row, String... words)
                 throws IOException, InterruptedException {
+            measure(row, () -> run(status, words));
+        }
+
+        void measure(String row, Measured work) throws IOException, InterruptedException {
             Process process = daemon.process();
             ProcessUsage.resetPeaks(process);
             Duration before = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
-            long commandPeak = run(status, words);
+            long commandPeak = work.run();
             awaitIdle();
             Duration after = ProcessUsage.time(process).plus(ProcessUsage.timeOfEndedCommands());
             long childrenPeak = process.descendants().mapToLong(ProcessUsage::peakMebibytes).sum();

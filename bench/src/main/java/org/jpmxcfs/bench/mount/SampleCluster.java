@@ -57,10 +57,7 @@ final class SampleCluster {
             changeCount++;
             int turn = changeCount / 20;
             switch (changeCount % 20) {
-                case 0 -> {
-                    permittedGuests[turn % permittedGuests.length] ^= 1;
-                    saveUsers();
-                }
+                case 0 -> changePermission(turn % permittedGuests.length);
                 case 10 -> {
                     ports[turn % ports.length] += ports.length;
                     saveFirewall();
@@ -68,6 +65,12 @@ final class SampleCluster {
                 default -> changeGuest(changeCount * 37 % guestCount);
             }
         }
+    }
+
+    /** Moves one permission, counted from 0, to another guest. */
+    void changePermission(int permission) throws IOException {
+        permittedGuests[permission] ^= 1;
+        saveUsers();
     }
 
     /** Changes one setting of a guest, counted from 0. */

@@ -67,8 +67,8 @@ final class HistoryServices {
         history =
                 HistoryService.resident(data, daemon::appliedIndex, daemon::hasLastingChangeAfter);
         tree = history.tree();
-        files = new SequencedFiles(tree, daemon::submit);
-        findings = new TreeCheck(tree, settings.nodeName());
+        files = new SequencedFiles(tree::caughtUp, daemon::submit);
+        findings = new TreeCheck(tree::caughtUp, settings.nodeName());
 
         LinkRequests.Options options = settings.options();
         StateFiles states =
@@ -108,7 +108,7 @@ final class HistoryServices {
                 new ApiContext(
                         settings.nodeName(),
                         history.data(),
-                        tree,
+                        tree::caughtUp,
                         daemon::awaitChangeAfter,
                         files,
                         daemon::newestLogLines,

@@ -30,7 +30,8 @@ record MailSource(
         MailLedger inFile = new MailLedger.InFile(history.data().dailyMail());
         MailLedger inTree =
                 new MailLedger.InTree(
-                        new SequencedFiles(tree, daemon::submit).patiently(LockSupport::parkNanos));
+                        new SequencedFiles(tree::caughtUp, daemon::submit)
+                                .patiently(LockSupport::parkNanos));
         MailLedger ledger =
                 settings.role() == Role.OBSERVER
                         ? new MailLedger.Continued(inFile, inTree, clock)

@@ -116,7 +116,10 @@ public record HistoryTab(
     /** The same, and announces the undo if that is asked for. */
     public TabUndo undo(TabRequests.PlanUndo asked) throws IOException {
         return read(
-                reader -> plan(reader, present(reader.view(), asked.user(), asked.guest()), asked));
+                reader -> {
+                    GuestLife guest = present(reader.view(), asked.user(), asked.guest());
+                    return tree.readInOneLook(files -> plan(reader, files, guest, asked));
+                });
     }
 
     /** Plans to undo a whole change, of which the user sees at least a part. */
@@ -126,7 +129,7 @@ public record HistoryTab(
 
     /** The same, and announces the undo if that is asked for. */
     public TabPlan plan(TabRequests.PlanWholeUndo asked) throws IOException {
-        return read(reader -> planWhole(reader, asked.user(), asked.change(), asked.announces()));
+        return read(reader -> tree.readInOneLook(files -> planWhole(reader, files, asked)));
     }
 
     /** Deletes the note of a user's undo, if there is one. */
@@ -243,8 +246,11 @@ public record HistoryTab(
                 .orElseThrow(() -> new RefusedException("there is no guest " + id, ""));
     }
 
-    private TabPlan planWhole(HistoryReader reader, TabUser user, long number, boolean announces)
+    private TabPlan planWhole(
+            HistoryReader reader, SharedFiles files, TabRequests.PlanWholeUndo asked)
             throws IOException {
+        TabUser user = asked.user();
+        long number = asked.change();
         HistoryView view = reader.view();
         AllowList allowed = new AllowList(user, view, node);
         Optional<Change> found = view.change(number);
@@ -271,17 +277,17 @@ public record HistoryTab(
         try {
             UndoPlan plan =
                     reader.planUndo(
-                            RestorationTarget.of(tree),
+                            RestorationTarget.of(files),
                             new UndoOptions(false, allowed::author, false, List.of(), false),
                             undo -> undo.of(number));
             TabPlan requests = TabPlan.of(node, change, plan, allowed, view.guests());
-            if (announces && !requests.steps().isEmpty()) {
+            if (asked.announces() && !requests.steps().isEmpty()) {
                 plan.announceFor(Names.ofText(user.name()), numberedBy.get(), true);
             }
             return requests;
         } catch (RefusedException refused) {
             // To the planner, an object that ordinary requests have brought back is another one.
-            if (TabPlan.isOutOfEffect(change, tree)) {
+            if (TabPlan.isOutOfEffect(change, files)) {
                 return TabPlan.undone(node, change);
             }
             throw new RefusedException(
@@ -290,7 +296,8 @@ public record HistoryTab(
         }
     }
 
-    private TabUndo plan(HistoryReader reader, GuestLife guest, TabRequests.PlanUndo asked)
+    private TabUndo plan(
+            HistoryReader reader, SharedFiles files, GuestLife guest, TabRequests.PlanUndo asked)
             throws IOException {
         TabUser user = asked.user();
         long number = asked.change();
@@ -310,7 +317,7 @@ public record HistoryTab(
         // One file only: the change may have touched others, which the user may not see.
         UndoPlan plan =
                 reader.planUndo(
-                        RestorationTarget.of(tree),
+                        RestorationTarget.of(files),
                         new UndoOptions(
                                 true,
                                 new AllowList(user, reader.view(), node)::author,

@@ -125,6 +125,35 @@ class HistoryPagesTest {
     }
 
     @Test
+    void shouldPlanWithAsManyRoundTripsForManyGuestsAsForFew() throws Exception {
+        for (String directory : List.of("nodes", "nodes/node1", "nodes/node1/qemu-server")) {
+            node.files().makeDirectory(directory);
+        }
+
+        assertEquals(roundTripsOfPlansWithGuests(100, 102), roundTripsOfPlansWithGuests(102, 130));
+    }
+
+    private int roundTripsOfPlansWithGuests(int firstId, int endId) throws Exception {
+        for (int id = firstId; id < endId; id++) {
+            write("nodes/node1/qemu-server/%d.conf".formatted(id), "cores: 1\n");
+        }
+        long then = client.json("/tree").get("index").asLong();
+        write("user.cfg", "acl:1:/vms/%d:root@pam:NoAccess:\n".formatted(firstId));
+        long change = client.json("/tree").get("index").asLong();
+        node.lookCount.set(0);
+
+        restore(200, "{\"path\":\"\",\"at\":\"%d\",\"dryRun\":true}".formatted(then));
+        HttpResponse<String> undo =
+                client.send(
+                        "POST",
+                        "/api/v1/undo",
+                        "{\"change\":%d,\"dryRun\":true}".formatted(change));
+
+        assertEquals(200, undo.statusCode(), undo::body);
+        return node.lookCount.get();
+    }
+
+    @Test
     void shouldRefuseChangesWithAReadOnlyToken() throws Exception {
         write("a", "old\n");
 

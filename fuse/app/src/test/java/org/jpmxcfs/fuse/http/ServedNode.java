@@ -24,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.control.Handlers;
@@ -62,6 +63,7 @@ final class ServedNode implements AutoCloseable {
     private final SequencedFiles files;
     private volatile long delayNanos;
     final int port;
+    final AtomicInteger lookCount = new AtomicInteger();
 
     ServedNode(Path directory) throws IOException {
         DataDirectory data = new DataDirectory(directory);
@@ -80,7 +82,7 @@ final class ServedNode implements AutoCloseable {
                         data,
                         this::servedTree,
                         (index, limit) -> servedTree().appliedIndex(),
-                        files,
+                        new SequencedFiles(this::countedTree, node.sequencer()),
                         count -> servedTree().clusterLog().newest(count),
                         handlers,
                         new TreeCheck(node::tree, "node1")::json,
@@ -94,6 +96,12 @@ final class ServedNode implements AutoCloseable {
     /** Lets the server wait this long before each look at the tree, as on a busy machine. */
     void delayBy(Duration delay) {
         delayNanos = delay.toNanos();
+    }
+
+    /** In the history process, each look at the tree's files is a round trip to the daemon. */
+    private Tree countedTree() {
+        lookCount.incrementAndGet();
+        return node.tree();
     }
 
     private Tree servedTree() {

@@ -12,13 +12,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.undo.reversal.RequestPlanner.Call;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -169,6 +173,29 @@ class TabPlanTest {
         } else {
             assertTrue(refusal(OWNER, change).reason().contains("cannot be undone"));
         }
+    }
+
+    @Test
+    void shouldAskTheDaemonOnceForAllFilesOfAPlan() throws IOException {
+        history.save("a@pve", ClusterStory.vm("node1", 101), "name: db\n");
+        long edit = history.save("a@pve", WEB, "name: www\n");
+        history.save("a@pve", "user.cfg", BOB);
+        long grant = history.save("a@pve", "user.cfg", BOB + "acl:1:/:bob@pve:NoAccess:\n");
+        Tree tree =
+                new JournalFollower(history.story().data, history.story()::lastIndex).caughtUp();
+        AtomicInteger roundTrips = new AtomicInteger();
+        HistoryTab tab =
+                history.tabOn(
+                        new SequencedFiles(
+                                () -> {
+                                    roundTrips.incrementAndGet();
+                                    return tree;
+                                },
+                                null));
+
+        assertEquals(1, tab.plan(AUDITOR, grant).steps().size());
+        assertEquals(1, tab.undo(AUDITOR, 100, edit, List.of()).requests().size());
+        assertEquals(2, roundTrips.get());
     }
 
     private static String rules(String names) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.files.MountedFiles;
+import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 
@@ -48,10 +49,14 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
             Files.createDirectories(tree.resolve(file.getKey()).getParent());
             Files.writeString(tree.resolve(file.getKey()), file.getValue());
         }
+        return tabOn(new MountedFiles(tree));
+    }
+
+    HistoryTab tabOn(SharedFiles files) {
         return new HistoryTab(
                 "node1",
                 HistoryService.ofCommand(story.data, Optional::empty),
-                new MountedFiles(tree),
+                files,
                 () -> true,
                 () -> List.of(NOTE),
                 Optional::empty,

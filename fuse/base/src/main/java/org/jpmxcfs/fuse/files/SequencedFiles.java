@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -73,6 +75,27 @@ public final class SequencedFiles implements SharedFiles {
 
     public SequencedFiles by(Author other) {
         return new SequencedFiles(tree, sequencer, other, pauseNanos, numbers);
+    }
+
+    @Override
+    public <T> T readInOneLook(ClusterLock.Work<T> work) throws IOException {
+        AtomicReference<Tree> held = new AtomicReference<>(tree.get());
+        Sequencer releasing =
+                (mutation, author) -> {
+                    held.set(null);
+                    return sequencer.submit(mutation, author);
+                };
+        try {
+            return work.run(
+                    new SequencedFiles(
+                            () -> Objects.requireNonNullElseGet(held.get(), tree),
+                            releasing,
+                            by,
+                            pauseNanos,
+                            numbers));
+        } finally {
+            held.set(null);
+        }
     }
 
     @Override

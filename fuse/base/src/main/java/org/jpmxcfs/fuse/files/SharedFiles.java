@@ -105,4 +105,13 @@ public interface SharedFiles {
 
     /** Sets the time of a lock directory: the present renews it, 0 asks for its release. */
     void setLockTime(String path, long seconds) throws IOException;
+
+    /**
+     * Runs work that reads many files, such as planning. Where each look at the tree is a round
+     * trip, it takes one for all reads up to the first write. The work's files stay valid
+     * afterwards, and then see each change again.
+     */
+    default <T> T readInOneLook(ClusterLock.Work<T> work) throws IOException {
+        return work.run(this);
+    }
 }

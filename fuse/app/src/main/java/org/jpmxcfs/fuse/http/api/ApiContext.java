@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -65,9 +66,22 @@ public record ApiContext(
         }
     }
 
-    /** The tree for one request that writes the past back. */
-    RestorationTarget target(Author by) {
-        return new RestorationTarget(files.by(by), proxmox.get());
+    /** Makes a plan that writes the past back. */
+    @FunctionalInterface
+    interface Planning<T> {
+        T of(HistoryReader history, RestorationTarget target) throws IOException;
+    }
+
+    /** Plans on the present tree, with one round trip to the daemon for all its files. */
+    <T> T plan(Author by, Planning<T> planning) throws IOException {
+        Optional<ProxmoxApi> api = proxmox.get();
+        return read(
+                reader ->
+                        files.by(by)
+                                .readInOneLook(
+                                        now ->
+                                                planning.of(
+                                                        reader, new RestorationTarget(now, api))));
     }
 
     NodeStatus status() {

@@ -11,12 +11,12 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
-import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.http.WebResponse;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.trial.Trial;
 import org.jpmxcfs.fuse.trial.Trials;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ record ChangeEndpoints(ApiContext context) {
         String path = request.path(body.path("path").asText(""));
         Moment at = ApiRequest.moment("at", body.path("at").asText(""));
         boolean isDry = body.path("dryRun").asBoolean(false);
-        Prepared prepared = prepare(path, at, context.target(request.caller().by()));
+        Prepared prepared = prepare(path, at, request.caller().by());
         String digest = prepared.plan.digest();
         if (!isDry && body.has("plan") && !body.get("plan").asText().equals(digest)) {
             throw Problem.of(
@@ -64,9 +64,10 @@ record ChangeEndpoints(ApiContext context) {
         return ApiJson.answer(answer);
     }
 
-    private Prepared prepare(String path, Moment at, RestorationTarget now) throws IOException {
-        return context.read(
-                history -> {
+    private Prepared prepare(String path, Moment at, Author by) throws IOException {
+        return context.plan(
+                by,
+                (history, now) -> {
                     long index = history.indexAt(at);
                     return new Prepared(index, history.planRestore(path, index, now, false));
                 });

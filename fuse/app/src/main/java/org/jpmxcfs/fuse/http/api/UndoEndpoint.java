@@ -37,11 +37,11 @@ record UndoEndpoint(ApiContext context) {
     }
 
     private UndoPlan plan(long number, Author by, UndoOptions options) throws IOException {
-        return context.read(
-                history -> {
+        return context.plan(
+                by,
+                (history, now) -> {
                     try {
-                        return history.planUndo(
-                                context.target(by), options, undo -> undo.of(number));
+                        return history.planUndo(now, options, undo -> undo.of(number));
                     } catch (RefusedException refused) {
                         throw Problem.of(409, refused.getMessage());
                     }

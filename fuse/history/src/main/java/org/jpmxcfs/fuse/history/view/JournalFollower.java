@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * tree of its own. Nobody waits for the view: if too many steps are queued, its subscription ends,
  * and it replays the journal by itself until it has caught up.
  */
-public final class JournalFollower implements Supplier<Tree> {
+public final class JournalFollower {
     private static final Logger LOG = LoggerFactory.getLogger(JournalFollower.class);
 
     /** With more entries to catch up, it is faster to start from a stored state. */
@@ -59,8 +58,7 @@ public final class JournalFollower implements Supplier<Tree> {
      *
      * @throws UncheckedIOException if the journal cannot be read
      */
-    @Override
-    public synchronized Tree get() {
+    public synchronized Tree caughtUp() {
         long last = appliedIndex.getAsLong();
         if (steps == null || !catchUp(last)) {
             unload(); // its memory is free for the next one
@@ -74,9 +72,9 @@ public final class JournalFollower implements Supplier<Tree> {
         return steps.tree();
     }
 
-    /** The files of the tree that {@link #get} returns now, for reading many of them. */
+    /** The files of the tree that {@link #caughtUp} returns now, for reading many of them. */
     public SharedFiles files() {
-        Tree now = get();
+        Tree now = caughtUp();
         return new SequencedFiles(() -> now, null);
     }
 

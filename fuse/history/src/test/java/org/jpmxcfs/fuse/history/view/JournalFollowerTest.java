@@ -31,7 +31,7 @@ class JournalFollowerTest {
 
     @Test
     void shouldFollowCommittedEntriesIntoNewSegments() throws IOException {
-        Tree loaded = copy.get();
+        Tree loaded = copy.caughtUp();
         node.journal.endSegment();
         node.write("a", "second");
         long committed = node.lastIndex();
@@ -41,12 +41,12 @@ class JournalFollowerTest {
         assertEquals("second", text("a"));
         uncommitted = 0;
         assertEquals("third!", text("a"));
-        assertSame(loaded, copy.get());
+        assertSame(loaded, copy.caughtUp());
     }
 
     @Test
     void shouldLoadAgainAfterRetention() throws IOException {
-        Tree loaded = copy.get();
+        Tree loaded = copy.caughtUp();
         node.write("b", "in the base");
         long base = node.lastIndex();
         node.journal.endSegment();
@@ -58,7 +58,7 @@ class JournalFollowerTest {
 
         assertEquals("second", text("a"));
         assertEquals("in the base", text("b"));
-        assertNotSame(loaded, copy.get());
+        assertNotSame(loaded, copy.caughtUp());
     }
 
     private String text(String path) throws IOException {

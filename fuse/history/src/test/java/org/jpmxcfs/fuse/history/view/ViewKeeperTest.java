@@ -210,7 +210,7 @@ class ViewKeeperTest {
     void shouldShareOneTreeWithTheFollower() throws IOException {
         Tree shared = subscribe();
         story.later(VIM).edit(DB, "512", "1024");
-        follower.get(); // another reader passes the view
+        follower.caughtUp(); // another reader passes the view
         story.later(VIM).edit(DB, "1024", "2048");
 
         assertEquals(
@@ -228,13 +228,13 @@ class ViewKeeperTest {
         }
         story.later(VIM).edit(DB, "512", "1024");
 
-        assertSame(shared, follower.get());
+        assertSame(shared, follower.caughtUp());
 
         assertEquals(List.of(CREATED, "vm 103: memory 512 -> 1024"), told());
     }
 
     private Tree subscribe() throws IOException {
-        Tree shared = follower.get();
+        Tree shared = follower.caughtUp();
         told();
         told(); // the round before has ended, and so has subscribed
         return shared;
