@@ -5,7 +5,8 @@ import random
 from collections.abc import Callable, Iterable, Mapping
 
 from api import FW, NODE, NODES, NOTIFY, SDN, Api, Json, guests, id_of, node_of, require
-from facts import APPLIED
+from facts import APPLIED, CPU_MODELS
+from service import URL
 from state import MARKS
 from steps import Step, add, delete, drop, needing, on_rule, on_unused, option, post, put, toggle, unused_disks
 
@@ -46,7 +47,9 @@ KINDS = dict(
     sdn=0.5,
     notification=1,
     metric_server=0.5,
-    mapping=0.5,
+    mapping=1,
+    cpu_model=0.5,
+    sdn_service=1,
     datacenter_option=2,
 )
 # Kinds whose objects refer to each other.
@@ -60,12 +63,15 @@ CROWDS = (
     "zone vnet subnet nic sdn",
     "notification metric_server mapping datacenter_option vm_setting",
     "migration snapshot vm_disk guest_life power vm_setting",
+    "mapping mapping cpu_model sdn_service sdn_service",
+    "storage zone firewall_alias firewall_set token role",
 )
 LDAP = dict(
     type="ldap", server1="ldap.example.org", base_dn="dc=example", user_attr="uid", bind_dn="cn=reader,dc=example"
 )
-DIRECTORY = dict(type="dir", shared=1, content="images,rootdir,backup,vztmpl", preallocation="off")
+DIRECTORY = dict(type="dir", shared=1, content="images,rootdir,backup,vztmpl,iso", preallocation="off")
 ARCHIVE = "vzdump-qemu-100-2026_01_01-00_00_00.vma"
+ISO = "old.iso"
 
 
 class Administrator:
@@ -81,10 +87,12 @@ class Administrator:
 
     def choose(self) -> tuple[str, Step]:
         """The next step, with its kind and verb."""
-        successor, self.successor = self.successor, None
-        if successor:
-            return successor
-        self.kind = self.pick(self.crowd) if self.crowd else self.random.choices(list(KINDS), list(KINDS.values()))[0]
+        return self.of_kind(
+            self.pick(self.crowd) if self.crowd else self.random.choices(list(KINDS), list(KINDS.values()))[0]
+        )
+
+    def of_kind(self, kind: str) -> tuple[str, Step]:
+        self.kind, self.successor = kind, None
         verb, step = getattr(self, self.kind)()
         return f"{self.kind} {verb}", step
 
@@ -113,18 +121,26 @@ class Administrator:
         return f"{self.pick('nas nas fast s1')}:{self.fresh()},format=qcow2"
 
     def life(
-        self, path: str, key: str, names: Choices, create: Callable[[str], Step], change: Callable[[str], Step]
+        self,
+        path: str,
+        key: str,
+        names: Choices,
+        create: Callable[[str], Step],
+        change: Callable[[str], Step],
+        **removal: Json,
     ) -> Action:
         """Creates one of these objects if it is missing; otherwise changes or removes it."""
         name = self.pick(names)
         own = f"{path}/{name}"
         if name not in self.api.names(path, key):
-            return "create", create(name)._replace(begins=own)
-        return ("change", change(own)) if self.random.random() < 0.6 else self.removal(own, delete(own), create(name))
+            return "create", create(name)._replace(begins=own, uses=own)
+        if self.random.random() < 0.6:
+            return "change", change(own)._replace(uses=own)
+        return self.removal(own, delete(own, **removal), create(name))
 
     def removal(self, path: str, step: Step, creation: Step) -> Action:
         """Often another object gets the name at once."""
-        if self.random.random() < 0.4:
+        if self.random.random() < (0.8 if creation.restores else 0.3):
             self.successor = f"{self.kind} reuse", creation._replace(begins=path)
         return "delete", step._replace(ends=path)
 
@@ -228,28 +244,20 @@ class Administrator:
         vmid = self.pick("100 101 103")
         guest = f"{NODE}/qemu/{vmid}"
         restore = post(NODE + "/qemu", vmid=vmid, archive="nas:backup/" + ARCHIVE, force=1)
-        creations = [
-            ("clone", post(self.guest("qemu") + "/clone", newid=vmid, full=1)._replace(copy=guest)),
-            ("restore", restore),
-        ] + [
-            (
-                "create",
-                post(
-                    NODE + "/qemu",
-                    vmid=vmid,
-                    name="new",
-                    memory=512,
-                    scsi0=self.disk(),
-                    net0=f"virtio={self.mac()},bridge=vmbr0",
-                ),
-            )
-        ] * 3
+        creations = [("clone", post(self.guest("qemu") + "/clone", newid=vmid, full=1)._replace(copy=guest))] + [
+            ("restore", restore._replace(restores=guest)),
+            ("create", self.new_guest(vmid)),
+        ] * 2
         verb, creation = self.pick(creations)
         if guest not in guests():
             return verb, creation._replace(begins=guest)
         if self.random.random() < 0.2:
             return "overwrite", needing(guest + "/config", restore)._replace(overwrites=guest)
         return self.removal(guest, delete(guest, purge=self.pick("0 1 1")), creation)
+
+    def new_guest(self, vmid: str) -> Step:
+        card = f"virtio={self.mac()},bridge=vmbr0"
+        return post(NODE + "/qemu", vmid=vmid, name="new", memory=512, scsi0=self.disk(), net0=card)
 
     def migration(self) -> Action:
         guest = self.guest("qemu")
@@ -265,7 +273,7 @@ class Administrator:
         name = self.pick("p1 p2 p1/sub")
         creation = post("/pools", poolid=name)._replace(begins="/pools/" + name)
         if name not in self.api.names("/pools", "poolid"):
-            return "create", creation
+            return "create", creation._replace(uses=creation.begins)
         if self.random.random() < 0.25:
             return self.removal(creation.begins, delete("/pools", poolid=name), creation)
         member = self.pick([{"vms": id_of(self.guest())}] * 3 + [{"storage": self.name("/storage", "storage")}])
@@ -479,6 +487,7 @@ class Administrator:
                 "set1 set1 set2",
                 lambda it: post(path + "/ipset", name=it),
                 lambda it: delete(it + "/" + cidr) if cidr in self.api.names(it, "cidr") else post(it, cidr=cidr),
+                force=1,
             )
         )
 
@@ -511,7 +520,7 @@ class Administrator:
         )
 
     def vnet(self) -> Action:
-        form = dict(zone=self.name(SDN + "/zones", "zone"), **self.pick([{}, {"tag": self.pick("10 20")}]))
+        form = dict(zone=self.pick("z1 z2"), **self.pick([{}, {"tag": self.pick("10 20")}]))
         return self.life(
             SDN + "/vnets",
             "vnet",
@@ -564,10 +573,36 @@ class Administrator:
 
     def mapping(self) -> Action:
         path, places = self.pick(
-            [("/cluster/mapping/usb", "id=1234:0001 id=1234:0002"), ("/cluster/mapping/dir", "path=/srv path=/mnt")]
+            [
+                ("/cluster/mapping/usb", "id=1234:0001 id=1234:0002"),
+                ("/cluster/mapping/dir", "path=/srv path=/mnt"),
+                ("/cluster/mapping/pci", "id=1234:0001,path=0000:01:00.0 id=1234:0002,path=0000:02:00.0"),
+            ]
         )
         place = ["node=node1," + self.pick(places)]
-        return self.life(path, "id", "m1 m2", lambda it: post(path, id=it, map=place), lambda it: put(it, map=place))
+        return self.life(path, "id", "m1 m1 m2", lambda it: post(path, id=it, map=place), lambda it: put(it, map=place))
+
+    def cpu_model(self) -> Action:
+        return self.life(
+            CPU_MODELS,
+            "cputype",
+            "custom-c1",
+            lambda it: post(CPU_MODELS, cputype=it, **{"reported-model": "kvm64"}),
+            lambda it: self.setting(it, dict(flags="+aes +aes;-pcid", hidden="1")),
+        )
+
+    def sdn_service(self) -> Action:
+        """What a zone can use."""
+        path, key, form, edit = self.pick(
+            [
+                ("/controllers", "controller", dict(type="evpn", asn=65000, peers="192.0.2.7"), dict(asn=self.fresh())),
+                ("/ipams", "ipam", dict(type="netbox", url=URL, token=self.secret()), dict(token=self.secret())),
+                ("/dns", "dns", dict(type="powerdns", url=URL, key=self.secret()), dict(ttl=self.fresh())),
+            ]
+        )
+        return self.life(
+            SDN + path, key, [key + "1"], lambda it: post(SDN + path, **{key: it}, **form), lambda it: put(it, **edit)
+        )
 
     def datacenter_option(self) -> Action:
         return "change", self.pick(

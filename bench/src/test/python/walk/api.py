@@ -5,8 +5,11 @@ import json
 import os
 import re
 import subprocess
+import time
 from collections.abc import Iterator
 from typing import Any
+
+from https import Login
 
 TREE = "/etc/pve"
 NODES = ("node1", "node2")
@@ -76,6 +79,7 @@ class Api:
         self.open_nodes: set[str] = set()
         self.current_node = NODES[0]  # it has all writes so far
         self.warnings: list[str] = []
+        self.login: Login | None = None
 
     @contextlib.contextmanager
     def session(self) -> Iterator[None]:
@@ -88,6 +92,15 @@ class Api:
                 self.on(NODES[0])
             while self.open_nodes:
                 self.bridges[self.open_nodes.pop()].exchange()
+
+    @contextlib.contextmanager
+    def logged_in(self, user: str) -> Iterator[None]:
+        """Within a session: the requests in it go to pveproxy, as those of this user."""
+        self.login = Login(*self.on(NODES[0]).exchange("log in", user))
+        try:
+            yield
+        finally:
+            self.login = None
 
     def on(self, node: str) -> Bridge:
         bridge = self.bridges[node]
@@ -102,14 +115,17 @@ class Api:
     def call(self, method: str, path: str, values: dict[str, Json]) -> Json:
         """Sends a request, and waits for its task."""
         node = node_of(path)
-        bridge = self.on(node)
+        require(node in NODES, "the guest is on no node")
+        client = self.login or self.on(node)
         texts = {name: value if isinstance(value, list) else str(value) for name, value in values.items()}
-        answer = bridge.exchange(method, path.replace(NODE, f"/nodes/{node}", 1), texts)
+        answer = client.exchange(method, path.replace(NODE, f"/nodes/{node}", 1), texts)
         self.warnings += answer["warnings"]
         require(not answer["error"], " ".join(answer["error"].split()))
         data = answer["data"]
         if isinstance(data, str) and data.startswith("UPID:"):
-            task = bridge.exchange("GET", f"/nodes/{node}/tasks/{data}/status", {})["data"]
+            route = f"/nodes/{data.split(':')[1]}/tasks/{data}/status"
+            while (task := client.exchange("GET", route, {})["data"] or {}).get("status") == "running" and self.login:
+                time.sleep(0.1)
             status = task.get("exitstatus", "still running")
             require(status.startswith(("OK", "WARN")), status)
         return data

@@ -24,7 +24,8 @@ sub answer {
     local *PVE::Cluster::get_nodelist = $path eq '/cluster/sdn' ? sub { [] } : \&PVE::Cluster::get_nodelist;
 
     my $data = eval {
-        PVE::Cluster::cfs_update();
+        PVE::RPCEnvironment::get()->init_request();
+        PVE::RPCEnvironment::get()->set_user('root@pam');
         my ($handler, $info) = PVE::API2->find_handler($method, $path, \%in_path);
         die "no such route\n" if !$info;
         $handler->handle($info, { %$values, %in_path });
@@ -39,6 +40,11 @@ sub catch_up {
     return {};
 }
 
+sub log_in {
+    my (undef, $user) = @_;
+    return [PVE::AccessControl::assemble_ticket($user), PVE::AccessControl::assemble_csrf_prevention_token($user)];
+}
+
 sub serve_session {
     my ($in, $out) = @_;
     srand;
@@ -47,7 +53,8 @@ sub serve_session {
     while (my $line = <$in>) {
         my @request = @{ $json->decode($line) };
         last if !@request;
-        print {$out} $json->encode(@request == 1 ? catch_up() : answer(@request)), "\n";
+        my $serve = (\&catch_up, \&log_in, \&answer)[$#request];
+        print {$out} $json->encode($serve->(@request)), "\n";
     }
     return;
 }

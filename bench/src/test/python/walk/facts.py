@@ -5,12 +5,17 @@ import os
 import re
 import struct
 
-from api import FW, NODE, NOTIFY, SDN, Api, Json, Rejected, guests, id_of, node_of
+from api import FW, NODE, NODES, NOTIFY, SDN, Api, Json, Rejected, guests, id_of, node_of
 from state import secrets, tree_files
 
 Facts = dict[str, str]
 
 APPLIED = "/applied"
+ERROR, WARNING = "error: ", "warning: "
+CPU_MODELS = "/cluster/qemu/custom-cpu-models"
+# Files that no request shows.
+SECRET_FILE = re.compile("priv/(storage|realm|metricserver|notif)")
+RAW_FILE = re.compile(r"(multipath|site|sdn/fabrics|ha/groups)\.cfg|notes\.txt|.*\.old|nodes/(?!node\d/).*")
 VOLUME = re.compile(r"(\w+):(\d+/(?:vm|base|subvol)-\d+-disk-\d+\.(\w+))")
 RANDOM_MAC = re.compile(r"BC:24:11:(?!0[01]:00)..:..:..")  # that of a clone
 VOLATILE = {"digest", "next-run", "vmgenid", "parent", "snaptime", "pos", "order", "lock"}
@@ -28,6 +33,11 @@ LISTS = {
     NOTIFY + "/matchers": "name",
     "/cluster/mapping/dir": "id",
     "/cluster/mapping/usb": "id",
+    "/cluster/mapping/pci": "id",
+    CPU_MODELS: "cputype",
+    SDN + "/controllers": "controller",
+    SDN + "/ipams": "ipam",
+    SDN + "/dns": "dns",
 }
 
 
@@ -54,20 +64,21 @@ class Dump:
     """Reads the facts of the present state. Errors and warnings are facts, too."""
 
     def __init__(self, api: Api, storages: str, makers: dict[str, str]) -> None:
-        """Secrets are random, so `makers` names each by the step that made it."""
+        """Needs a new session. Secrets are random, so `makers` names each by the step that made it."""
         self.api, self.storages = api, storages
         self.facts: Facts = {}
-        with api.session():
-            for guest in guests():
-                self.add_guest(guest)
-            self.add_cluster()
-            self.add_access()
-            self.add_names(*("warning: " + re.sub(r"line \d+", "line", it.strip()) for it in api.warnings))
+        for guest in guests():
+            self.add_guest(guest)
+        self.add_cluster()
+        self.add_access()
+        self.add_names(*(WARNING + re.sub(r"line \d+", "line", it.strip()) for it in api.warnings))
         self.facts.update(("secret of " + owner, makers.get(secret, secret)) for owner, secret in secrets())
         self.add_hidden_files()
 
     def add_guest(self, guest: str) -> None:
         self.facts[guest + "/node"] = node_of(guest)
+        if node_of(guest) not in NODES:
+            return
         # The route "config" still shows a value 0 whose deletion is pending.
         deleted = {it["key"] for it in self.get(guest + "/pending") if it.get("delete")}
         settings = dict(self.get(guest + "/config"))
@@ -110,10 +121,23 @@ class Dump:
         for path, data in tree_files():
             firewall = re.fullmatch(r"firewall/(\d+)\.fw", path)
             is_orphan = firewall and firewall[1] not in ids
-            if data.strip() and (is_orphan or re.match("priv/(storage|realm|metricserver|notif)", path)):
+            if data.strip() and (is_orphan or SECRET_FILE.match(path)):
                 self.facts["file " + path] = " ".join(data.decode().split())
+            elif RAW_FILE.fullmatch(path):
+                self.add_lines(path, data.decode())
             elif path == "sdn/pve-ipam-state.json":
                 self.add_names(*("ipam " + it for it in re.findall(r'"(10\.[\d./]+)"', data.decode())))
+
+    def add_lines(self, path: str, text: str) -> None:
+        """An indented line is a setting of the section above it."""
+        section = ""
+        for line in filter(str.strip, text.splitlines()):
+            if line.startswith("\t"):
+                name, _, value = line.strip().partition(" ")
+                self.facts[f"file {path}/{section}/{name}"] = value
+            else:
+                section = line
+                self.add_names(f"file {path}/{section}")
 
     def add_firewall(self, path: str) -> None:
         self.add_rules(path + "/rules")
@@ -123,7 +147,11 @@ class Dump:
             self.add_each(ip_set, "cidr")
 
     def add_rules(self, path: str) -> None:
-        rules = [{key: str(value) for key, value in rule.items() if key not in VOLATILE} for rule in self.get(path)]
+        rules = []
+        for rule in self.get(path):
+            errors = rule.pop("errors", {})
+            self.add_names(*(f"{ERROR}{path}: {rule.get('comment')}: {text.strip()}" for text in errors.values()))
+            rules.append({key: str(value) for key, value in rule.items() if key not in VOLATILE})
         self.add(path + "/in order", " | ".join(json.dumps(rule, sort_keys=True) for rule in rules))
 
     def add_one(self, path: str) -> None:
@@ -139,7 +167,7 @@ class Dump:
         try:
             return self.api.get(path, **values)
         except Rejected as error:
-            self.add_names(f"error: {path}: {error}")
+            self.add_names(f"{ERROR}{path}: {error}")
             return []
 
     def add_names(self, *keys: str) -> None:

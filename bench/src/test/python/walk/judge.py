@@ -2,16 +2,21 @@
 
 If Proxmox rejects a step of that replay, the undo may change only what the undone steps had changed. As the manual
 says, an added disk stays as unused, destroyed data stay gone with a note, and a copy keeps what it has copied.
+Where a later edit by hand leaves the replay undecided, each fact is judged by the steps that touched it.
 """
 
 import enum
 import re
 
 from api import FW, id_of
-from cluster import Cluster, Done
-from facts import Facts, differing
-from state import MARKS
-from undoing import OF_DATA, Attempt
+from effects import PRIVILEGES
+from facts import ERROR, WARNING, Facts, differing
+from harm import harm_of_advice, harm_of_selection
+from history import Actor, Done, History
+from state import MARKS, changed_files
+from undoing import ADVICE, OF_DATA, SELECTION, Attempt
+
+DERIVED = (ERROR, WARNING, PRIVILEGES)  # the beginnings of facts that follow from others
 
 
 class Verdict(enum.Enum):
@@ -24,6 +29,11 @@ class Verdict(enum.Enum):
     POSSIBLE = "refused, possible"  # the replay has a result, so the refusal may be needless
     WRONG = "WRONG"  # a success with another result, or advice that fails
     HALF = "HALF"  # a failure that has changed something
+    HARMFUL = "HARMFUL"  # it has cost a guest, a disk or a user
+    STUCK = "STUCK"  # a refusal without a way out, where the manual promises one
+
+
+FAULTS = (Verdict.WRONG, Verdict.HALF, Verdict.HARMFUL, Verdict.STUCK)
 
 
 def mentions(path: str, facts: Facts) -> int:
@@ -38,7 +48,7 @@ def mentions(path: str, facts: Facts) -> int:
         name = f"{id_of(owner)}!{name}"
     word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
     others = (f"{key} {value}" for key, value in facts.items() if key.startswith(scope) and not is_below(key, path))
-    return sum(len(word.findall(text)) for text in others if not text.startswith("~"))
+    return sum(len(word.findall(text)) for text in others if not text.startswith(("~", *DERIVED)))
 
 
 def is_below(key: str, path: str) -> bool:
@@ -48,24 +58,62 @@ def is_below(key: str, path: str) -> bool:
 class Judge:
     """For the attempts of one history, in their order."""
 
-    def __init__(self, cluster: Cluster, history: list[Done]) -> None:
-        self.cluster, self.history = cluster, history
+    def __init__(self, history: History) -> None:
+        self.cluster, self.history, self.replay = history.cluster, history.steps, history.replay
+        self.is_forced = False  # whether an undo has overridden a conflict, so that no replay leads here
         # What right undos have left is not held against later ones.
         self.excused_steps: set[int] = set()
         self.excused_facts: set[str] = set()
 
     def judge(self, attempt: Attempt) -> tuple[Verdict, list[str]]:
         if attempt.has_failed and attempt.after != attempt.before:
-            files = {path for path, _ in set(attempt.before.files) ^ set(attempt.after.files)}
+            files = changed_files(attempt.before, attempt.after)
             return Verdict.HALF, ["it failed, and changed " + ", ".join(sorted(files))]
-        if attempt.has_failed and attempt.is_advice:
+        if attempt.has_failed and attempt.way == ADVICE:
             return Verdict.WRONG, ["the advice failed"]
+        if attempt.has_failed and attempt.way == SELECTION and len(attempt.changes) > 1:
+            return Verdict.STUCK, ["it gave up all changes for one"]
         if attempt.has_failed and self.history[attempt.step].kind in OF_DATA:
             return Verdict.DATA, []
-        state, rejected = self.cluster.replay(self.history, attempt.undone)
+        harm = self.harm(attempt)
+        if harm:
+            return Verdict.HARMFUL, harm
+        verdict, reasons = self.judge_by_replay(attempt)
+        if verdict == Verdict.POSSIBLE and not attempt.has_advice and self.is_promised(attempt):
+            return Verdict.STUCK, reasons
+        return verdict, reasons
+
+    def harm(self, attempt: Attempt) -> list[str]:
+        done, facts = self.history[attempt.step], self.cluster.facts
+        if attempt.way == ADVICE and done.kind not in OF_DATA:
+            return harm_of_advice(done, *map(facts, (done.before, done.after, attempt.before, attempt.after)))
+        if attempt.way == SELECTION and not attempt.has_failed:
+            first = next(done for done in self.history if done.actor == Actor.SCRIPT)
+            return harm_of_selection(*map(facts, (first.before, attempt.before, attempt.after)))
+        return []
+
+    def is_promised(self, attempt: Attempt) -> bool:
+        """An edit by hand that is the last of its files comes back, as does what belonged to a restored guest."""
+        done = self.history[attempt.step]
+        is_last = not any(done.files() & later.files() for later in self.later(attempt))
+        return (done.actor == Actor.HAND and is_last) or (attempt.way != SELECTION and bool(self.restored(attempt)))
+
+    def later(self, attempt: Attempt) -> list[Done]:
+        """The later steps that stay."""
+        return [done for index, done in enumerate(self.history) if index > attempt.step and index not in attempt.undone]
+
+    def restored(self, attempt: Attempt) -> set[str]:
+        """The guests that the undone steps destroyed, and that were restored from a backup since."""
+        return {it.step.ends for it in self.steps(attempt)} & {it.step.restores for it in self.later(attempt)} - {""}
+
+    def judge_by_replay(self, attempt: Attempt) -> tuple[Verdict, list[str]]:
+        state, rejected, is_decided = self.replay(attempt.undone)
         conflicts = [
             f"without it, step {i + 1} fails: {why}" for i, why in rejected.items() if i not in self.excused_steps
         ]
+        self.is_forced |= attempt.is_forced and bool(conflicts)
+        if not is_decided or self.is_forced:
+            return self.judge_by_steps(attempt)
         if attempt.has_failed:
             return (
                 (Verdict.CONFLICT, conflicts) if conflicts else self.judge_refusal(attempt, self.cluster.facts(state))
@@ -81,17 +129,46 @@ class Judge:
             if self.history[attempt.step].kind in OF_DATA:
                 # A command such as the deletion of a snapshot leaves later steps, such as a rollback, as they are.
                 wrong -= self.touched([self.history[index] for index in rejected]) - differing(present, result)
-        reasons = [
-            f"{key}: was {present.get(key)}, is {result.get(key)}, should be {expected.get(key)}"
-            for key in sorted(wrong)
-        ]
-        reasons += self.reused_names(attempt, result)
+        reasons = self.explained(attempt, wrong, expected) + self.reused_names(attempt, result)
         if reasons:
             return Verdict.WRONG, conflicts + reasons
         if success == Verdict.RIGHT:
             self.excused_facts |= differing(replayed, result)
             self.excused_steps |= rejected.keys()
         return success, conflicts
+
+    def judge_by_steps(self, attempt: Attempt) -> tuple[Verdict, list[str]]:
+        """What only the undone steps have touched goes back, and what they have not touched stays."""
+        facts = self.cluster.facts
+        present, expected = facts(attempt.before), dict(facts(attempt.before))
+        own = self.touched(self.steps(attempt))
+        # The undo of an undo, and a later step, leave no certain value.
+        again = [self.history[index] for index in attempt.undone_before - attempt.undone]
+        uncertain = own & self.touched(self.later(attempt) + again)
+        for done in (self.history[index] for index in sorted(attempt.undone - attempt.undone_before, reverse=True)):
+            for key in self.touched([done]):
+                if expected.get(key) != facts(done.after).get(key):
+                    uncertain.add(key)
+                expected.pop(key, None)
+                expected.update({key: facts(done.before)[key]} if key in facts(done.before) else {})
+        wrong = {key for key in self.faults(attempt, expected) - uncertain if not key.startswith((*DERIVED, "~"))}
+        if attempt.has_failed:
+            return (Verdict.POSSIBLE if wrong and not uncertain and not attempt.has_advice else Verdict.CONFLICT), []
+        if attempt.is_forced:
+            wrong &= own  # Proxmox hides what refers to an object that is gone
+        else:
+            errors = facts(attempt.after).keys() - present.keys() - facts(self.history[attempt.step].before).keys()
+            wrong |= {key for key in errors if key.startswith(ERROR)}
+        if wrong:
+            return Verdict.WRONG, ["no replay decides", *self.explained(attempt, wrong, expected)]
+        return Verdict.RIGHT if attempt.after != attempt.before else Verdict.NOTHING, []
+
+    def explained(self, attempt: Attempt, keys: set[str], expected: Facts) -> list[str]:
+        present, result = self.cluster.facts(attempt.before), self.cluster.facts(attempt.after)
+        return [
+            f"{key}: was {present.get(key)}, is {result.get(key)}, should be {expected.get(key)}"
+            for key in sorted(keys)
+        ]
 
     def judge_refusal(self, attempt: Attempt, replayed: Facts) -> tuple[Verdict, list[str]]:
         expected, present = self.expected(attempt, replayed), self.cluster.facts(attempt.before)
@@ -113,8 +190,7 @@ class Judge:
     def expected(self, attempt: Attempt, replayed: Facts) -> Facts:
         """The replay, with the present values of later copies and of what earlier undos have left."""
         present, result = self.cluster.facts(attempt.before), self.cluster.facts(attempt.after)
-        later = range(attempt.step + 1, len(self.history))
-        copies = [self.history[i].step.copy for i in later if self.history[i].step.copy and i not in attempt.undone]
+        copies = [done.step.copy for done in self.later(attempt) if done.step.copy]
         kept = {
             key
             for key in differing(replayed, present)
@@ -123,6 +199,8 @@ class Judge:
         }
         if kept:
             kept -= self.touched(self.steps(attempt))
+        for guest in self.restored(attempt):
+            kept |= {key for key in differing(replayed, present) if guest in key and "/firewall" not in key}
         return {key: value for key, value in replayed.items() if key not in kept} | {
             key: present[key] for key in kept & present.keys()
         }
@@ -137,14 +215,12 @@ class Judge:
         def is_allowed(key: str) -> bool:
             if key.startswith("~") and not is_last:
                 return True
+            if key.startswith((ERROR, WARNING)) and key not in result:
+                return True  # Proxmox drops what it cannot read, with any save
             active = re.match(r"~.*?/(\d+)/active", key)
             if active and f"{MARKS}/{active[1]}.runs" not in attempt.after.running:
                 return True  # its next start applies what is pending
-            if (
-                has_note
-                and any(is_below(key, guest) for guest in overwritten)
-                and re.search("/(scsi|unused|snapshot)", key)
-            ):
+            if has_note and any(guest in key for guest in overwritten) and re.search("/scsi|/unused|snapshot", key):
                 return True
             disk = re.fullmatch(r"(.*/)unused/(\w+):\[.*\]", key)
             if not disk:

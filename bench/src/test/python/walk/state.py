@@ -12,7 +12,7 @@ from typing import NamedTuple
 from api import TREE
 
 MARKS = "/run/qemu-server"
-IGNORED = re.compile(r"^\.|^priv/lock|jpmxcfs|authkey|corosync|_status$|crm_commands")
+IGNORED = re.compile(r"^\.|^priv/lock|jpmxcfs|authkey|pve-(root|ssl|www)|corosync|_status$|crm_commands")
 
 Volumes = tuple[tuple[str, int], ...]  # with the time of their last change
 
@@ -23,13 +23,18 @@ class State(NamedTuple):
     running: tuple[str, ...]
 
 
+def changed_files(one: State, other: State) -> set[str]:
+    return {path for path, _ in set(one.files) ^ set(other.files)}
+
+
 def content(path: str) -> bytes:
     with open(path, "rb") as file:
         return file.read()
 
 
 def tree_files() -> Iterator[tuple[str, bytes]]:
-    for directory, _, names in os.walk(TREE):
+    for directory, directories, names in os.walk(TREE):
+        directories[:] = (name for name in directories if name not in ("lock", "jpmxcfs"))
         for path in (os.path.join(directory, name) for name in names):
             relative = os.path.relpath(path, TREE)
             if not IGNORED.search(relative) and not os.path.islink(path):
@@ -58,7 +63,8 @@ class States:
         os.makedirs(self.saved, exist_ok=True)
 
     def present(self) -> State:
-        volumes = ((path, os.stat(path).st_mtime_ns) for path in glob.glob(self.storages + "/*/images/*/*"))
+        paths = glob.glob(self.storages + "/*/images/*/*") + glob.glob(self.storages + "/*/template/iso/*")
+        volumes = ((path, os.stat(path).st_mtime_ns) for path in paths)
         return State(tuple(sorted(tree_files())), tuple(sorted(volumes)), tuple(sorted(glob.glob(MARKS + "/*.runs"))))
 
     def save(self) -> State:

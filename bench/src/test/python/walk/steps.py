@@ -15,6 +15,9 @@ class Step(NamedTuple):
     begins: str = ""  # the path of the object that it creates
     ends: str = ""  # the path of the object that it removes
     overwrites: str = ""  # the path of the guest whose data it replaces
+    restores: str = ""  # the path of the guest that it makes from a backup
+    uses: str = ""  # the path of the object that it creates or edits, if others can then use that
+    damages: bool = False  # whether it loses much of a file
 
 
 def call(method: str, path: str, /, **values: Json) -> Step:

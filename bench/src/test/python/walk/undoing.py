@@ -1,15 +1,17 @@
 """Undoes steps of a history with jpmxcfs, and follows the advice of each refusal as it is printed."""
 
-import itertools
-import json
 import random
-import re
-import subprocess
+from collections.abc import Iterator
 from typing import NamedTuple
 
-from api import NODES, Json
-from cluster import STEP_COUNT, Cluster, Done, now_millis
-from state import State
+from advice import Command, Offer, offers_in
+from api import Json
+from clients import Answer, Shell, Web, on_node
+from history import Actor, History
+from journal import Period, wait_for
+from scripts import SCRIPT_USER
+from state import State, changed_files
+from tab import Tab
 
 # Only a command of Proxmox takes these back.
 OF_DATA = {
@@ -22,105 +24,149 @@ OF_DATA = {
     "migration migrate",
     "sdn apply",
 }
-PROXMOX_COMMAND = re.compile(
-    r"'((?:qm|pct) (?:migrate|delsnapshot|disk|move-volume|set|shutdown) [^']*)'(?: on (node\d))?"
-)
-CASCADE = re.compile(r"'jpmxcfs undo (\w+) --cascade'")
-FIRST_OTHER = re.compile(r"in change (\w+); undo that one first")
+SHELL, WEB, TAB, SELECTION, ADVICE = "in the shell", "in the web UI", "in the tab", "as a selection", "advice"
+AUTHOR_SECONDS_MAX = 4
 
 
 class Attempt(NamedTuple):
     """An undo, or the advice of its refusal."""
 
-    step: int
-    is_advice: bool
+    step: int  # of a selection, the first
+    way: str
     before: State
     after: State
     has_failed: bool
     output: str
     undone_before: frozenset[int]  # steps
     undone: frozenset[int]  # if it has worked
+    changes: list[Json]  # those that it took back, or tried to
+    is_forced: bool
+    has_advice: bool
 
 
-class Period(NamedTuple):
-    """The time up to `end_millis`, in which steps were done or, by an attempt, undone."""
-
-    end_millis: float
-    steps: frozenset[int]
-    is_attempt: bool
+class Clients(NamedTuple):
+    shell: Shell
+    tab: Tab
+    web: Web | None
+    tab_share: float
+    web_share: float  # of the others
 
 
 class Undoing:
-    def __init__(self, program: str, cluster: Cluster, history: list[Done], begin_millis: float) -> None:
-        self.program, self.cluster, self.history = program, cluster, history
+    def __init__(self, clients: Clients, history: History, seed: int) -> None:
+        self.clients, self.history, self.seed = clients, history, seed
+        self.journal, self.states = history.journal, history.cluster.states
         self.attempts: list[Attempt] = []
         self.undone: frozenset[int] = frozenset()
-        self.state = cluster.states.save()
-        self.periods = [Period(done.end_millis, frozenset({index}), False) for index, done in enumerate(history)]
-        self.output: list[str] = []
-        self.listed: set[Period] = set()  # those of the changes that an attempt has taken back
-        self.changes: dict[int, list[str]] = {}  # the names of those of each step, newest first
-        lines = subprocess.check_output(
-            [program, "history", "--json", "--objects", "-n", str(STEP_COUNT * 5)], text=True
-        )
-        for change in reversed([json.loads(line) for line in lines.splitlines()]):
-            if change["timeMillis"] > begin_millis:
-                for index in self.period_of(change).steps:
-                    self.changes.setdefault(index, []).append(change["changeName"])
+        self.state = history.states[-1]
+        self.scripted = [index for index, done in enumerate(history.steps) if done.actor == Actor.SCRIPT]
+        wait_for(self.has_authors, AUTHOR_SECONDS_MAX)
+        self.changes = {index: self.journal.changes_of(index) for index in range(len(history.steps))}
 
-    def period_of(self, change: Json) -> Period:
-        return next((it for it in self.periods if change["timeMillis"] <= it.end_millis), Period(0, frozenset(), False))
+    def has_authors(self) -> bool:
+        """The user of a request is known about two seconds later, and may regroup its writes."""
+        self.journal.read()
+        changes = (change for step in self.scripted for change in self.journal.changes_of(step))
+        return all(change.get("by", {}).get("user") == SCRIPT_USER for change in changes)
 
-    def undo_some(self, count: int, chooser: random.Random) -> list[Attempt]:
-        """The last change, and then earlier ones."""
-        *earlier, last = sorted(self.changes)
-        chooser.shuffle(earlier)
-        standing = (step for step in [last, *earlier] if step not in self.undone)
-        for step in itertools.islice(standing, count):
-            names = self.changes[step]
-            attempt = self.conclude(step, False, all(self.undo(name) for name in names))
-            if attempt.has_failed and attempt.after == attempt.before and len(names) == 1:
-                self.follow_advice(step, names[0], attempt.output, chooser)
+    def undo_some(self, count: int) -> list[Attempt]:
+        chooser = random.Random(self.seed)
+        if self.scripted and chooser.random() < 0.6:
+            self.undo_script()
+        for step in self.order(chooser):
+            if sum(attempt.way != ADVICE for attempt in self.attempts) >= count:
+                break
+            if step not in self.undone:
+                # Its own generator, so that two releases which differ in one undo still agree in the next.
+                self.undo_step(step, random.Random(f"{self.seed} {step}"))
         return self.attempts
 
-    def follow_advice(self, step: int, name: str, refusal: str, chooser: random.Random) -> None:
-        command, cascade, other = (form.search(refusal) for form in (PROXMOX_COMMAND, CASCADE, FIRST_OTHER))
-        if command:
-            has_worked = self.run("ssh", f"root@{command[2] or NODES[0]}", command[1]).returncode == 0
-            only_prepares = self.history[step].kind not in OF_DATA
-            self.conclude(step, True, has_worked and (not only_prepares or self.undo(name)))
-        elif other and (not cascade or chooser.random() < 0.3):
-            self.conclude(step, True, self.undo(other[1]) and self.undo(name))
-        elif cascade:
-            self.conclude(step, True, self.undo(cascade[1], "--cascade"))
+    def order(self, chooser: random.Random) -> Iterator[int]:
+        """The last step, what people would repair first, and then the others."""
+        steps = [step for step, changes in self.changes.items() if changes]
+        yield from steps[-1:]
+        damages = [step for step in steps[:-1] if self.history.steps[step].step.damages]
+        yield from reversed(damages)
+        order = chooser.sample(range(len(self.changes)), len(self.changes))
+        yield from (step for step in order if step in steps[:-1] and step not in damages)
 
-    def run(self, *command: str) -> subprocess.CompletedProcess[str]:
-        result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-        self.output += ["$ " + " ".join(command[1:]), *result.stderr.splitlines()]
-        if result.returncode and "--json" not in command:
-            self.output += result.stdout.splitlines()
-        return result
+    def undo_script(self) -> None:
+        answer = self.clients.shell.undo("--by=" + SCRIPT_USER, f"--since={self.journal.first_index()}")
+        listed = {step for period in self.periods_of([answer]) for step in period.steps}
+        self.conclude(
+            min(listed or self.scripted), SELECTION, [answer._replace(has_worked=answer.has_worked and bool(listed))]
+        )
 
-    def undo(self, *arguments: str) -> bool:
-        result = self.run(self.program, "undo", *arguments, "--yes", "--json")
-        if result.returncode == 0:
-            self.listed |= {self.period_of(change) for change in json.loads(result.stdout)["changes"]}
-        return result.returncode == 0
+    def undo_step(self, step: int, chooser: random.Random) -> None:
+        # Whoever undoes one request expects that it is one change.
+        changes = self.changes[step][: 1 if step in self.scripted else None]
+        way, answers = self.ask(changes, chooser)
+        name = changes[len(answers) - 1]["changeName"]
+        offers = offers_in("\n".join(answers[-1].lines[1:]), name) if len(changes) == 1 else []
+        attempt = self.conclude(step, way, answers, has_advice=bool(offers))
+        if attempt.has_failed and attempt.after == attempt.before and offers:
+            offer = offers[0] if chooser.random() < 0.6 else chooser.choice(offers)
+            self.conclude(step, ADVICE, self.follow(offer, step, name))
 
-    def conclude(self, step: int, is_advice: bool, has_worked: bool) -> Attempt:
+    def ask(self, changes: list[Json], chooser: random.Random) -> tuple[str, list[Answer]]:
+        wants_tab, wants_web = chooser.random() < self.clients.tab_share, chooser.random() < self.clients.web_share
+        answer = self.clients.tab.undo(changes[0]) if wants_tab and len(changes) == 1 else None
+        if answer:
+            return TAB, [answer]
+        web, answers = self.clients.web if wants_web else None, []
+        for change in changes:
+            answers.append(web.undo(change) if web else self.clients.shell.undo(change["changeName"]))
+            if not answers[-1].has_worked:
+                break
+        return WEB if web else SHELL, answers
+
+    def follow(self, offer: Offer, step: int, name: str) -> list[Answer]:
+        """An offer that only removes an obstacle is followed by the undo, and by its further advice of that kind."""
+        answers = []
+        for _ in self.history.steps:
+            if isinstance(offer, Command):
+                answers.append(on_node(*offer))
+                is_whole = self.history.steps[step].kind in OF_DATA
+            else:
+                answers.append(self.clients.shell.undo(*offer.arguments))
+                is_whole = name in offer.arguments
+            if is_whole or not answers[-1].has_worked:
+                break
+            again = self.clients.shell.undo(name)
+            offers = offers_in("\n".join(again.lines[1:]), name)
+            if again.has_worked or not offers:
+                return [*answers, again]
+            offer = offers[0]
+        return answers
+
+    def periods_of(self, answers: list[Answer]) -> list[Period]:
+        """Those of the listed changes, the newest first."""
+        listed = {it for answer in answers for number in answer.changes for it in self.journal.periods_of(number)}
+        return [period for period in reversed(self.journal.periods) if period in listed]
+
+    def conclude(self, step: int, way: str, answers: list[Answer], has_advice: bool = False) -> Attempt:
         undone = self.undone
-        for period in sorted(self.listed, reverse=True):
+        for period in self.periods_of(answers):
             # To take back an undo is to do its steps again.
             undone = undone ^ period.steps if period.is_attempt else undone | period.steps
-        with self.cluster.api.session():
-            self.cluster.api.on(NODES[1])  # the command may have run there
-        after = self.cluster.states.save()
+        mark, after = self.journal.mark(), self.states.save()
+        numbers = {number for answer in answers for number in answer.changes}
         attempt = Attempt(
-            step, is_advice, self.state, after, not has_worked, "\n".join(self.output), self.undone, undone | {step}
+            step=step,
+            way=way,
+            before=self.state,
+            after=after,
+            has_failed=not answers[-1].has_worked,
+            output="\n".join(line for answer in answers for line in answer.lines),
+            undone_before=self.undone,
+            undone=undone | {step},
+            changes=[change for number, change in self.journal.changes.items() if number in numbers],
+            is_forced=any("--force" in answer.lines[0] for answer in answers),
+            has_advice=has_advice,
         )
         self.attempts.append(attempt)
         if after != self.state:
-            self.periods.append(Period(now_millis(), self.undone ^ attempt.undone, True))
+            self.journal.add_period(mark, self.undone ^ attempt.undone, changed_files(self.state, after), True)
             self.undone = attempt.undone
-        self.state, self.output, self.listed = after, [], set()
+        self.state = after
         return attempt
