@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.history.view.ChangeJson;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.fuse.proxmox.objects.Escapes;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,7 +101,9 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
                             one.setBy().map(HistoryOutput::time).orElse("-"),
                             one.setBy().map(HistoryOutput::author).orElse("-"),
                             Printable.line(one.label(subject)),
-                            Printable.line(one.value())
+                            Printable.line(
+                                            Escapes.readable(
+                                                    one.key().kind(), one.setting(), one.value()))
                                     + one.appliedBy()
                                             .map(
                                                     head ->

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
+import org.jpmxcfs.fuse.proxmox.objects.Escapes;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
@@ -21,8 +22,8 @@ public final class SettingWords {
     /** The words for a setting whose secrets are masked. */
     public static String of(ObjectKind kind, SettingChange setting) {
         String name = setting.name();
-        String before = setting.before().orElse("");
-        String after = setting.after().orElse("");
+        String before = Escapes.readable(kind, name, setting.before().orElse(""));
+        String after = Escapes.readable(kind, name, setting.after().orElse(""));
         String verb =
                 setting.before().isEmpty()
                         ? "set"
@@ -119,7 +120,8 @@ public final class SettingWords {
                 : String.join(" ", words);
     }
 
-    static String some(List<String> words, String separator) {
+    /** Joins some items, and counts the rest. */
+    public static String some(List<String> words, String separator) {
         if (words.size() <= ITEMS_MAX) {
             return String.join(separator, words);
         }
@@ -127,7 +129,8 @@ public final class SettingWords {
                 + " and %d more".formatted(words.size() - ITEMS_MAX + 1);
     }
 
-    static String shortened(String value) {
+    /** The beginning of a value that is too long for a summary. */
+    public static String shortened(String value) {
         if (value.isBlank()) {
             return "\"\"";
         }
