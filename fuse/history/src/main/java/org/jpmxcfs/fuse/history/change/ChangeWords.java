@@ -3,6 +3,8 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 
 /**
  * Says what a change did, with a line for each object. All faces of the history use these words.
@@ -28,6 +30,14 @@ public final class ChangeWords {
             return object + ": " + what;
         }
     }
+
+    /** The words for what happened to one setting of an object or section. */
+    public interface Vocabulary {
+        String of(ObjectKey key, SettingChange setting);
+    }
+
+    /** Names and values as the files have them, and as commands take them. */
+    static final Vocabulary OF_FILES = (key, setting) -> SettingWords.of(key.kind(), setting);
 
     private ChangeWords() {}
 
@@ -65,7 +75,7 @@ public final class ChangeWords {
                     };
             String what =
                     object.sections().isEmpty()
-                            ? EventWords.of(object)
+                            ? EventWords.of(object, OF_FILES)
                             : (event + EventWords.ofSettings(object))
                                     .replaceFirst("^(\\w+): $", "$1");
             lines.add(new Line(object.label(), undoPrefix(change.head()) + what));
@@ -75,11 +85,16 @@ public final class ChangeWords {
 
     /** The line of one object of a change. */
     public static Line of(ChangeHead head, ChangedObject object) {
+        return of(head, object, OF_FILES);
+    }
 
+    /** The same with other words for its settings. */
+    public static Line of(ChangeHead head, ChangedObject object, Vocabulary vocabulary) {
         List<String> dependents =
                 object.dependents().stream().map(DependentObjects::noun).distinct().toList();
         String with = dependents.isEmpty() ? "" : ", with " + String.join(", ", dependents);
-        return new Line(object.label(), undoPrefix(head) + EventWords.of(object) + with);
+        return new Line(
+                object.label(), undoPrefix(head) + EventWords.of(object, vocabulary) + with);
     }
 
     private static String undoPrefix(ChangeHead head) {

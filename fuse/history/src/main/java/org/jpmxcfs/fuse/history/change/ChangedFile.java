@@ -139,7 +139,13 @@ public record ChangedFile(
                 guest,
                 shown,
                 hasOtherLines,
-                entries);
+                entries.stream().map(ChangedFile::withoutComment).toList());
+    }
+
+    /** The comment of an SSH key is free text. */
+    private static SettingChange withoutComment(SettingChange entry) {
+        String name = SshKey.ofEntry(entry.name()).map(SshKey::fingerprint).orElse(entry.name());
+        return new SettingChange(name, entry.form(), entry.before(), entry.after());
     }
 
     /** This file with other entries. */

@@ -61,7 +61,7 @@ public enum EntryFile {
             case SECOND_FACTORS -> secondFactors(content);
             case NOTIFICATION_TARGETS ->
                     SecretFile.NOTIFICATION_TARGETS.entries(Optional.of(content));
-            case SSH_KEYS -> Optional.of(digestsOfLines(content));
+            case SSH_KEYS -> Optional.of(sshKeys(content));
             case MEMBERS -> members(content);
         };
     }
@@ -94,17 +94,18 @@ public enum EntryFile {
         }
     }
 
-    private static Map<String, String> digestsOfLines(byte[] content) {
+    /** A line without a key is named by its digest. The value changes with a key's options. */
+    private static Map<String, String> sshKeys(byte[] content) {
         Map<String, String> digests = new LinkedHashMap<>();
-        Names.ofBytes(content)
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .forEach(
-                        line ->
-                                digests.put(
-                                        HexFormat.of().formatHex(Sha256.of(Names.toBytes(line))),
-                                        ""));
+        for (String line : Names.ofBytes(content).lines().map(String::strip).distinct().toList()) {
+            if (!line.isEmpty() && !line.startsWith("#")) {
+                String digest = HexFormat.of().formatHex(Sha256.of(Names.toBytes(line)));
+                digests.merge(
+                        SshKey.inLine(Names.toText(line)).map(SshKey::entryName).orElse(digest),
+                        digest,
+                        String::concat);
+            }
+        }
         return digests;
     }
 
@@ -130,12 +131,12 @@ public enum EntryFile {
                 });
     }
 
-    Event eventOf(Effect effect) {
+    Event eventOf(String entry, Effect effect) {
         return switch (this) {
             case PASSWORDS -> new Event.PasswordChanged(effect);
             case TOKENS, NOTIFICATION_TARGETS -> new Event.SecretChanged(FileEvents.SECRET, effect);
             case SECOND_FACTORS -> new Event.SecretChanged("second factor", effect);
-            case SSH_KEYS -> new Event.SecretChanged("SSH key", effect);
+            case SSH_KEYS -> new Event.SecretChanged("SSH key", effect, SshKey.ofEntry(entry));
             case MEMBERS ->
                     effect == Effect.REMOVED ? new Event.NodeLeft() : new Event.NodeJoined();
         };

@@ -415,8 +415,16 @@ public sealed interface Event {
         }
     }
 
-    /** A secret or a means of login, such as a {@code second factor}, came, changed or went. */
-    record SecretChanged(String noun, Effect effect) implements Event {
+    /**
+     * A secret or a means of login, such as a {@code second factor}, came, changed or went.
+     *
+     * @param key which one, if it is a public key
+     */
+    record SecretChanged(String noun, Effect effect, Optional<SshKey> key) implements Event {
+        public SecretChanged(String noun, Effect effect) {
+            this(noun, effect, Optional.empty());
+        }
+
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.secretChanged(this);

@@ -29,18 +29,20 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
     }
 
     private final ChangedObject object;
+    private final ChangeWords.Vocabulary vocabulary;
 
-    private EventWords(ChangedObject object) {
+    private EventWords(ChangedObject object, ChangeWords.Vocabulary vocabulary) {
         this.object = object;
+        this.vocabulary = vocabulary;
     }
 
     /** The text for an object. Bookkeeping is mentioned only if there is nothing else. */
-    static String of(ChangedObject object) {
+    static String of(ChangedObject object, ChangeWords.Vocabulary vocabulary) {
         List<Event> events =
                 object.events().stream()
                         .filter(event -> !(event instanceof Event.Bookkeeping))
                         .toList();
-        EventWords words = new EventWords(object);
+        EventWords words = new EventWords(object, vocabulary);
         return joined(
                 (events.isEmpty() ? object.events() : events)
                         .stream().map(event -> event.accept(words)).toList(),
@@ -49,8 +51,12 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
 
     /** All settings of an object, without interpretation. */
     static String ofSettings(ChangedObject object) {
+        return new EventWords(object, ChangeWords.OF_FILES).allSettings();
+    }
+
+    private String allSettings() {
         return joined(
-                object.sections().stream().map(EventWords::settings).toList(),
+                object.sections().stream().map(this::settings).toList(),
                 (items, separator) -> String.join(separator, items));
     }
 
@@ -75,18 +81,18 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
         return join.apply(parts, "; ");
     }
 
-    private static Phrase settings(ObjectChange change) {
+    private Phrase settings(ObjectChange change) {
         String section = change.key().section();
         String prefix = section.equals(FirewallEvents.ALIASES) ? "alias " : "";
         return new Phrase(
                 PLAIN_SECTIONS.contains(section) ? "" : section,
                 change.settings().stream()
-                        .map(setting -> prefix + SettingWords.of(change.key().kind(), setting))
+                        .map(setting -> prefix + vocabulary.of(change.key(), setting))
                         .toList());
     }
 
     private String setting(SettingChange setting) {
-        return SettingWords.of(object.key().kind(), setting);
+        return vocabulary.of(object.key(), setting);
     }
 
     private static String on(Optional<String> node) {
@@ -188,7 +194,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
         }
         return object.sections().isEmpty()
                 ? FileEvents.eventOf(object.file()).accept(this)
-                : Phrase.of(ofSettings(object));
+                : Phrase.of(allSettings());
     }
 
     @Override
@@ -377,7 +383,7 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
         boolean isOneOfMany = !event.noun().equals(FileEvents.SECRET);
         String verb =
                 isOneOfMany && event.effect() == Effect.ADDED ? "added" : verb(event.effect());
-        return Phrase.of(event.noun() + " " + verb);
+        return Phrase.of(event.noun() + " " + verb + event.key().map(key -> ": " + key).orElse(""));
     }
 
     @Override

@@ -60,7 +60,7 @@ final class FileEvents {
                     object(
                             form.orElseThrow().keyOf(entry.name()),
                             file,
-                            form.get().eventOf(effect)));
+                            form.get().eventOf(entry.name(), effect)));
         }
         SecretOwners.ofFile(file.path())
                 .map(owner -> object(owner, file, eventOfSecret(file)))

@@ -63,7 +63,7 @@ final class ChangeRecorder {
                 database.list(
                         """
                         SELECT %s, c.request, c.seconds, c.first_seconds, c.saver, c.lock,
-                            (SELECT version FROM steps WHERE entry = c.number)
+                            (SELECT version FROM steps WHERE entry = c.number), c.route
                         FROM %s ORDER BY c.number DESC LIMIT ?"""
                                 .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
                         this::reopened,
@@ -110,6 +110,7 @@ final class ChangeRecorder {
         change.saver = row.number(ChangeReader.HEAD_COLUMN_COUNT + 4);
         change.lock = row.number(ChangeReader.HEAD_COLUMN_COUNT + 5);
         change.version = row.number(ChangeReader.HEAD_COLUMN_COUNT + 6);
+        change.route = row.text(ChangeReader.HEAD_COLUMN_COUNT + 7);
         database.visit(
                 "SELECT p.path, f.now, f.is_opaque, f.was FROM files f JOIN paths p ON p.id = f.path WHERE f.change = ?",
                 file -> {
@@ -146,12 +147,13 @@ final class ChangeRecorder {
         for (ChangeHead head : namedBy(late, beforeIndex)) {
             RequestId request = RequestId.of(late);
             database.run(
-                    "UPDATE change_log SET author = ?, pid = ?, task = ?, request = ?, client = ? WHERE id = ?",
+                    "UPDATE change_log SET author = ?, pid = ?, task = ?, request = ?, client = ?, route = ? WHERE id = ?",
                     ids.author(late.by()),
                     late.by().pid(),
                     OpenChange.taskOf(late.by()),
                     request.code(),
                     late.client(),
+                    OpenChange.routeOf(late.by()),
                     head.firstIndex());
             grouping.find(head.firstIndex())
                     .ifPresent(
@@ -222,7 +224,7 @@ final class ChangeRecorder {
             database.run("DELETE FROM change_log WHERE id = ?", change.id);
         }
         database.run(
-                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                 change.id,
                 change.number,
                 entry.timeMillis(),
@@ -238,7 +240,8 @@ final class ChangeRecorder {
                 change.saver,
                 change.lock,
                 change.traces,
-                change.undone.map(UndoneChanges::encoded).orElse(null));
+                change.undone.map(UndoneChanges::encoded).orElse(null),
+                change.route);
         database.run(
                 "INSERT INTO steps VALUES (?, ?, ?, ?)",
                 entry.index(),

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.log.model.Author;
@@ -13,6 +14,10 @@ import org.jpmxcfs.materializer.views.GuestPath;
 /** A recent change, which further steps may continue. */
 final class OpenChange {
     private static final Pattern TASK = Pattern.compile("[a-z][\\w-]*(?: [^\\s/]+)?");
+
+    /** A request in the access log, or the beginning of one in the cluster log. */
+    private static final Pattern ROUTE =
+            Pattern.compile("(?:POST|PUT|DELETE) /[^\\s?]*|update (?:VM|CT) \\d+");
 
     /** A setting of an object, by the ids of both in the view. */
     record Place(long object, long key) {}
@@ -54,6 +59,9 @@ final class OpenChange {
     Author by = Author.UNKNOWN;
 
     RequestId request = RequestId.NONE;
+
+    /** Its request without the values; empty for a task, or if it is unknown. */
+    String route = "";
 
     /** The address of its author; empty if it is unknown. */
     String client = "";
@@ -131,6 +139,13 @@ final class OpenChange {
     void attributeTo(Author author, RequestId id) {
         by = author.workingFor(author.apiUser(), taskOf(author));
         request = id;
+        route = routeOf(author);
+    }
+
+    /** The {@link #route} of the request that an author works for. */
+    static String routeOf(Author author) {
+        Matcher route = ROUTE.matcher(author.apiRequest());
+        return route.lookingAt() ? route.group() : "";
     }
 
     /**

@@ -19,7 +19,7 @@ final class RollbackLog {
             List.of("change_log", "steps", "gaps", "files", "objects", "facts", "edits", "defects");
 
     /** The most columns of these tables. */
-    private static final int WIDTH = 16;
+    private static final int WIDTH = 17;
 
     /** A logged table. The columns of its primary key come first. */
     private record Table(String name, List<String> columns, int keyCount) {

@@ -7,7 +7,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 14;
+    static final int FORMAT = 15;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -32,13 +32,13 @@ final class ViewSchema {
             CREATE INDEX texts_by_hash ON texts (hash);
 
             -- The id of a change is its first entry, and its number the last one so far. Of a request
-            -- to the API that is no task there is only a RequestId, because it has values. Of
-            -- the last four columns, see OpenChange.
+            -- to the API that is no task there are only a RequestId and the route, because it has
+            -- values. For the last columns, see OpenChange.
             CREATE TABLE change_log (
                 id INTEGER PRIMARY KEY, number INTEGER, time_millis INTEGER, origin INTEGER,
                 author INTEGER, pid INTEGER, task TEXT, request INTEGER, takeover TEXT,
                 seconds INTEGER, first_seconds INTEGER, client TEXT, saver INTEGER, lock INTEGER,
-                traces INTEGER, undone TEXT);
+                traces INTEGER, undone TEXT, route TEXT);
             CREATE INDEX changes_by_number ON change_log (number);
             CREATE INDEX changes_by_time ON change_log (time_millis, number);
             -- A change has the name of its first step, and is found by that of any step. ChangeBounds
