@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
@@ -49,6 +50,11 @@ public final class Coverage {
         /** What all interfaces call the object of its row. */
         public static final String OBJECT = "history";
 
+        /** Whether it is the time before the history began. */
+        public boolean isStart() {
+            return fromMillis == 0;
+        }
+
         /** Whether the versions before it mean nothing in today's tree. */
         public boolean resetsVersions() {
             return versionBefore == 0 || versionBefore > versionAfter;
@@ -85,13 +91,13 @@ public final class Coverage {
 
         /** The time of its row, which stands before those of its state transfers. */
         public long timeMillis() {
-            return fromMillis == 0 ? toMillis : Math.min(fromMillis, toMillis);
+            return isStart() ? toMillis : Math.min(fromMillis, toMillis);
         }
 
         /** The words of its row. */
         public String words(ZoneId zone) {
             var to = Instant.ofEpochMilli(toMillis).atZone(zone);
-            return fromMillis == 0
+            return isStart()
                     ? "not recorded before " + TIME.format(to) + ZONE.format(to)
                     : "not recorded " + span(List.of(this), zone);
         }
@@ -159,13 +165,26 @@ public final class Coverage {
         return head.takeover().isPresent() && !head.by().isKnown();
     }
 
+    /**
+     * Groups the gaps that have left no difference in a listing; each group is told once. The start
+     * of the history stands alone, because its words would hide an outage.
+     *
+     * @param gaps the oldest first, as in the result
+     */
+    public static List<List<Gap>> folded(List<Gap> gaps) {
+        return Stream.of(true, false)
+                .map(isStart -> gaps.stream().filter(gap -> gap.isStart() == isStart).toList())
+                .filter(group -> !group.isEmpty())
+                .toList();
+    }
+
     /** The words for one or more gaps together, which are given with the oldest first. */
     public static String words(List<Gap> gaps, ZoneId zone) {
         Gap first = gaps.get(0);
         if (gaps.size() == 1) {
             return first.words(zone);
         }
-        return first.fromMillis == 0
+        return first.isStart()
                 ? first.words(zone) + ", nor " + span(gaps.subList(1, gaps.size()), zone)
                 : "not recorded " + span(gaps, zone);
     }

@@ -82,13 +82,13 @@ public record ChangeListing(
         }
     }
 
-    /** One closing line for the gaps that have left no difference in a listing. */
+    /** The closing lines for the gaps that have left no difference in a listing. */
     private void printGaps(List<Gap> gaps, ChangeQuery query) {
-        if (!gaps.isEmpty()) {
-            boolean areListed = gaps.size() > 2 && !query.withQuiet();
+        for (List<Gap> group : Coverage.folded(gaps)) {
+            boolean areListed = group.size() > 2 && !query.withQuiet();
             out.println(
                     "Changes were "
-                            + Coverage.words(gaps, ZoneId.systemDefault())
+                            + Coverage.words(group, ZoneId.systemDefault())
                             + (areListed ? "; 'jpmxcfs history --all' lists each gap." : "."));
         }
     }
