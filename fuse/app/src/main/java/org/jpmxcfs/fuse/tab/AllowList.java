@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -88,6 +90,31 @@ final class AllowList {
     /** The address from Proxmox's access log, for those who may read its logs. */
     String client(ChangeHead head) {
         return user.readsLog() ? head.client() : "";
+    }
+
+    /**
+     * Whether the user may see the request of a change. Its route may name any object of it.
+     *
+     * @param visible the result of {@link #objectsOf}
+     */
+    boolean showsRequestOf(Change change, List<ChangedObject> visible) {
+        Set<ObjectKey> keys = visible.stream().map(ChangedObject::key).collect(Collectors.toSet());
+        return user.readsLog()
+                && change.objects().stream()
+                        .allMatch(object -> object.isRoutine() || keys.contains(object.key()));
+    }
+
+    /** The task of a change, if Proxmox lists it to this user, and it names no hidden guest. */
+    Optional<TabChanges.Task> task(ChangeHead head) {
+        Author by = head.by();
+        String[] title = Names.toText(by.apiRequest()).split(" ", 2);
+        String id = title.length > 1 ? title[1] : "";
+        boolean isListed = user.owns(Names.toText(by.apiUser())) || user.auditsNode(node(head));
+        ObjectKey guest = new ObjectKey(ObjectKind.VM, id);
+        boolean isHidden = guest.guest().isPresent() && !masked(guest).equals(guest);
+        return title[0].isEmpty() || head.undo().isPresent() || !isListed || isHidden
+                ? Optional.empty()
+                : Optional.of(new TabChanges.Task(title[0], id, by.pid()));
     }
 
     /** The node on which a change was made; empty for a takeover. */

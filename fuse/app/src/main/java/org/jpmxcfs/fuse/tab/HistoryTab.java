@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -178,49 +179,55 @@ public record HistoryTab(
             HistoryView view, TabUser user, TabQuery query, List<Coverage.Period> elsewhere)
             throws IOException {
         Subject subject = subject(view, user, query);
-        ChangeQuery whole = ChangeQuery.of(subject, filter(query, 0));
-        PageBounds bounds = new PageBounds(view.coverage(), whole, query.before(), elsewhere);
-        TabRows shown = new TabRows(new AllowList(user, view, node), view.guests(), query);
+        ChangeQuery whole = ChangeQuery.of(subject, filter(query, OptionalLong.empty()));
+        PageBounds bounds =
+                PageBounds.of(view.coverage(), whole, PageCursor.parse(query.before()), elsewhere);
+        TabRows shown = new TabRows(user, new AllowList(user, view, node), view, query);
         Set<ObjectKind> kinds =
                 query.guest() == 0 ? Set.of() : Set.of(ObjectKind.values()); // adds permissions
         long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
         List<TabChanges.Row> rows = new ArrayList<>();
         int count = 0;
-        long before = bounds.before();
+        OptionalLong below = bounds.start().below();
         do {
             List<Change> batch =
                     view.newest(
-                            ChangeQuery.of(subject, filter(query, before)).ofKinds(kinds),
+                            ChangeQuery.of(subject, filter(query, below)).ofKinds(kinds),
                             BATCH_CHANGES);
             for (int i = batch.size() - 1; i >= 0; i--) {
                 ChangeHead head = batch.get(i).head();
-                if (bounds.isPassed(head)) {
-                    return page(bounds, rows, 0);
+                if (bounds.isHandedOver(head.number())) {
+                    return page(bounds, rows, OptionalLong.empty());
                 }
                 boolean isFull = count >= query.limit() || rows.size() >= PAGE_ROWS_MAX;
-                if (isFull && bounds.mayEndAt(before)) {
-                    return page(bounds, rows, before);
+                if (isFull && bounds.mayEndAt(below.orElseThrow())) {
+                    return page(bounds, rows, below);
                 }
                 if (!bounds.isShownAlready(head)) {
                     count += rows.addAll(shown.of(batch.get(i))) ? 1 : 0;
                 }
-                before = head.number();
+                below = OptionalLong.of(head.number());
             }
             if (batch.size() < BATCH_CHANGES) {
-                return page(bounds, rows, 0);
+                return page(bounds, rows, OptionalLong.empty());
             }
-        } while (System.nanoTime() - deadlineNanos < 0 || !bounds.mayEndAt(before));
-        return page(bounds, rows, before);
+        } while (System.nanoTime() - deadlineNanos < 0 || !bounds.mayEndAt(below.orElseThrow()));
+        return page(bounds, rows, below);
     }
 
-    private TabChanges page(PageBounds bounds, List<TabChanges.Row> rows, long reached) {
+    private TabChanges page(PageBounds bounds, List<TabChanges.Row> rows, OptionalLong stop) {
         return new TabChanges(
-                node, bounds.withGaps(rows, reached), bounds.older(reached), notes.get());
+                node,
+                GapRows.addedTo(rows, bounds.gapsUntil(stop)),
+                bounds.next(stop).map(PageCursor::encoded).orElse(0L),
+                notes.get());
     }
 
-    private static ChangeFilter filter(TabQuery query, long before) {
+    private static ChangeFilter filter(TabQuery query, OptionalLong below) {
         Optional<Moment> until =
-                before > 0 ? Optional.of(Moment.after(before - 1)) : time(query.until(), 999);
+                below.isPresent()
+                        ? Optional.of(Moment.after(below.getAsLong() - 1))
+                        : time(query.until(), 999);
         return new ChangeFilter(time(query.since(), 0), until, Optional.empty(), path -> true);
     }
 

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.tab;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.GuestLife;
@@ -11,6 +12,8 @@ import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 
 /**
  * The present settings of a guest and its firewall, each with the change that set it.
@@ -23,6 +26,7 @@ public record TabBlame(String source, List<Line> settings) {
      * or empty if the value is older than the history or the guest.
      *
      * @param appliedBy the user who put a pending value into effect; empty for other values
+     * @param label the name in Proxmox's web UI, as {@code shownValue} the value
      */
     public record Line(
             String name,
@@ -31,7 +35,9 @@ public record TabBlame(String source, List<Line> settings) {
             String changeName,
             long time,
             String user,
-            String appliedBy) {}
+            String appliedBy,
+            String label,
+            String shownValue) {}
 
     static TabBlame of(String source, HistoryView view, GuestLife guest, AllowList allowed)
             throws IOException {
@@ -45,6 +51,12 @@ public record TabBlame(String source, List<Line> settings) {
             Optional<ChangeHead> head =
                     blame.setBy().filter(change -> change.number() >= guest.firstIndex());
             String value = Disclosure.TAB.of(blame.key().kind(), blame.setting(), blame.value());
+            ValueForm form = ValueForm.of(blame.key().kind(), blame.setting());
+            TabChanges.Setting shown =
+                    TabRows.setting(
+                            blame.key(),
+                            new SettingChange(
+                                    blame.setting(), form, Optional.empty(), Optional.of(value)));
             lines.add(
                     new Line(
                             blame.label(subject),
@@ -55,8 +67,18 @@ public record TabBlame(String source, List<Line> settings) {
                                     .map(TabRows::seconds)
                                     .orElse(0L),
                             head.map(allowed::author).orElse(""),
-                            blame.appliedBy().map(allowed::author).orElse("")));
+                            blame.appliedBy().map(allowed::author).orElse(""),
+                            label(blame.label(subject), shown),
+                            Objects.requireNonNullElse(
+                                    shown.shownAfter(), TabRows.shortened(value))));
         }
         return new TabBlame(source, lines);
+    }
+
+    /** Keeps the section before the name of a setting, as in {@code firewall rules}. */
+    private static String label(String name, TabChanges.Setting setting) {
+        return name.endsWith(setting.name())
+                ? name.substring(0, name.length() - setting.name().length()) + setting.label()
+                : name;
     }
 }

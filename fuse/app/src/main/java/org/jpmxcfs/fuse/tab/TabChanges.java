@@ -25,6 +25,12 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
      *     without Sys.Syslog
      * @param inGap whether it is the difference that a gap has left: its author is unknown, and its
      *     time only the latest possible one
+     * @param gapEnd in the row of a gap, the time of its end; otherwise 0, also for the start of
+     *     the history
+     * @param request without its values, such as {@code PUT /access/acl}; empty if it is unknown or
+     *     hidden
+     * @param task null if the change is no task, or the user may not see that
+     * @param needs what Proxmox requires for an undo in the tab
      */
     public record Row(
             long number,
@@ -40,12 +46,55 @@ public record TabChanges(String source, List<Row> changes, long older, List<Stri
             long guest,
             List<String> choices,
             String client,
-            boolean inGap) {}
+            boolean inGap,
+            long gapEnd,
+            String request,
+            Task task,
+            List<UndoNeed> needs,
+            Display display) {}
 
     /**
-     * A changed setting. Of a list, only the items that went and came are given.
+     * A task of Proxmox, with the fields that its list of tasks has.
+     *
+     * @param pid of the process that wrote: the task's own, or a child's
+     */
+    public record Task(String type, String id, int pid) {}
+
+    /**
+     * How the tab shows a row. The texts are for people, and may change between releases.
+     *
+     * @param title the object in the words of Proxmox's web UI, as {@code description} the summary
+     * @param emphasis the label of an {@link Emphasis}, or empty
+     * @param link the id or name of the object; null if it is known to be gone. So it never names a
+     *     later guest with the same id.
+     * @param mentions the names of other changes in the description
+     */
+    public record Display(
+            String title, String description, String emphasis, String link, List<String> mentions) {
+        static Display plain(String title, String description) {
+            return new Display(title, description, "", null, List.of());
+        }
+    }
+
+    /**
+     * A changed setting.
      *
      * @param before null if it was not set, as {@code after}
+     * @param byItems whether the values are only the items of a list that went and came
+     * @param label the name in Proxmox's web UI
+     * @param shownBefore the value in Proxmox's web UI; null if it is the same, as {@code
+     *     shownAfter}
      */
-    public record Setting(String name, String before, String after) {}
+    public record Setting(
+            String name,
+            String before,
+            String after,
+            boolean byItems,
+            String label,
+            String shownBefore,
+            String shownAfter) {
+        static Setting plain(String name, String before, String after) {
+            return new Setting(name, before, after, false, name, null, null);
+        }
+    }
 }

@@ -54,7 +54,8 @@ public record TabPlan(
             "it involves a secret, a file without settings, or something that you may not see";
 
     /** The fields are as in {@link TabChanges.Row}. */
-    public record Edit(String object, String kind, String action, List<Setting> settings) {}
+    public record Edit(
+            String object, String title, String kind, String action, List<Setting> settings) {}
 
     /** A {@link RequestPlanner.Step}, with its change in words and its digest as a parameter. */
     public record Step(String text, Call call, List<Call> back) {
@@ -124,10 +125,11 @@ public record TabPlan(
                 edits.add(
                         new Edit(
                                 key.toString(),
+                                (InterfaceWords.title(key) + " " + key.section()).strip(),
                                 key.kind().label(),
                                 object.effect().verb(),
                                 object.settings().stream()
-                                        .map(it -> TabRows.setting("", it))
+                                        .map(it -> TabRows.setting(key, it))
                                         .toList()));
             }
         }

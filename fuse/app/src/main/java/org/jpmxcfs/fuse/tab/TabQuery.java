@@ -3,7 +3,7 @@ package org.jpmxcfs.fuse.tab;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.materializer.history.LateAuthor;
 
@@ -59,24 +59,23 @@ public record TabQuery(
         this(guest, node, user, setting, since, until, before, destroyed, limit, "", List.of());
     }
 
-    /** It looks only at the text that the user gets, so it finds nothing that is hidden. */
-    boolean wants(TabChanges.Row row) {
-        StringJoiner text =
-                new StringJoiner("\n").add(row.object()).add(row.summary()).add(row.changeName());
-        for (TabChanges.Setting one : row.settings()) {
-            text.add(one.name())
-                    .add(Objects.toString(one.before(), ""))
-                    .add(Objects.toString(one.after(), ""));
+    boolean wantsKind(String label) {
+        return kinds.isEmpty() || kinds.contains(label);
+    }
+
+    /**
+     * Whether the search finds a row. It must get only what the user may see, so that it finds
+     * nothing that is hidden.
+     *
+     * @param texts of the row; a null is skipped
+     */
+    boolean finds(Stream<String> texts, String client) {
+        if (search.isBlank() || LateAuthor.isClientFound(client, search.strip())) {
+            return true;
         }
-        return (kinds.isEmpty() || kinds.contains(row.kind()))
-                && (setting.isEmpty() || !row.settings().isEmpty())
-                && (LateAuthor.isClientFound(row.client(), search.strip())
-                        || Stream.of(search.split("\\s+", -1))
-                                .allMatch(
-                                        word ->
-                                                contains(text.toString(), word)
-                                                        || LateAuthor.isClientFound(
-                                                                row.client(), word)));
+        String text = texts.filter(Objects::nonNull).collect(Collectors.joining("\n"));
+        return Stream.of(search.split("\\s+", -1))
+                .allMatch(word -> contains(text, word) || LateAuthor.isClientFound(client, word));
     }
 
     boolean wantsUser(String shown) {

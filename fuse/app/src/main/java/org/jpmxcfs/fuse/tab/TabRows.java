@@ -2,19 +2,24 @@ package org.jpmxcfs.fuse.tab;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.ChosenSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.view.Coverage;
-import org.jpmxcfs.fuse.history.view.GuestFinder;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -24,6 +29,7 @@ import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
+import org.jpmxcfs.fuse.tab.TabChanges.Display;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 
@@ -31,7 +37,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
  * Turns changes into the rows of a tab. The filters see only what the user may see: otherwise they
  * would tell what is hidden.
  */
-record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
+record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query) {
     private static final String CHANGED = "changed";
     private static final String CREATED = "created";
 
@@ -55,6 +61,38 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
 
     private static final int VALUE_CHARACTERS_MAX = 2_000;
 
+    /** Each row repeats them, and one that is missing is enough. */
+    private static final int NEEDS_MAX = 20;
+
+    /** The words of one row, with whole values, so that the search finds all of them. */
+    private record Part(
+            ChangedObject object,
+            String action,
+            String summary,
+            String description,
+            List<Setting> settings) {
+        Stream<String> texts(ChangeHead head) {
+            Stream<String> heading =
+                    Stream.of(
+                            object.label(),
+                            InterfaceWords.title(object),
+                            summary,
+                            description,
+                            head.label());
+            return Stream.concat(heading, settings.stream().flatMap(Part::textsOf));
+        }
+
+        private static Stream<String> textsOf(Setting one) {
+            return Stream.of(
+                    one.name(),
+                    one.label(),
+                    one.before(),
+                    one.after(),
+                    one.shownBefore(),
+                    one.shownAfter());
+        }
+    }
+
     /** The rows of a change; none if it is hidden or does not match. */
     List<Row> of(Change change) throws IOException {
         ChangeHead head = change.head();
@@ -62,19 +100,82 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
             return List.of();
         }
 
-        List<Row> rows = new ArrayList<>();
-        for (ChangedObject object : allowed.objectsOf(change)) {
-            if (!object.isRoutine() && (!query.destroyed() || isLastOfGuest(head, object))) {
-                rows.add(row(head, object));
+        List<ChangedObject> visible = allowed.objectsOf(change);
+        List<ChangedObject> objects = oneEach(visible);
+        List<Part> found = new ArrayList<>();
+        for (ChangedObject object : objects) {
+            if (query.wantsKind(kindOf(object))
+                    && (!query.destroyed() || isLastOfGuest(head, object))) {
+                Part part = part(head, object);
+                if ((query.setting().isEmpty() || !part.settings().isEmpty())
+                        && query.finds(part.texts(head), allowed.client(head))) {
+                    found.add(part);
+                }
             }
         }
-        rows.removeIf(row -> !query.wants(row));
-        if (rows.size() > ROWS_MAX) {
-            String more = "and %d more".formatted(rows.size() - ROWS_MAX);
-            rows.subList(ROWS_MAX, rows.size()).clear();
-            rows.add(row(head, more, "", CHANGED, CHANGED, List.of(), 0, List.of()));
+        return found.isEmpty() ? List.of() : rows(change, visible, found);
+    }
+
+    private List<Row> rows(Change change, List<ChangedObject> visible, List<Part> found)
+            throws IOException {
+        ChangeHead head = change.head();
+        String request =
+                allowed.showsRequestOf(change, visible) ? view.routeOf(head).orElse("") : "";
+        List<UndoNeed> needs = needsOfWhole(change, visible);
+        List<Row> rows = new ArrayList<>();
+        for (Part part : found.subList(0, Math.min(found.size(), ROWS_MAX))) {
+            rows.add(row(head, part, request, needs));
+        }
+        if (found.size() > ROWS_MAX) {
+            rows.add(rowForMore(head, found.size() - ROWS_MAX));
         }
         return rows;
+    }
+
+    /** Joins what several files say of one object, such as a new user and its password. */
+    private static List<ChangedObject> oneEach(List<ChangedObject> objects) {
+        List<ChangedObject> joined = new ArrayList<>();
+        Map<ObjectKey, Integer> places = new HashMap<>();
+        for (ChangedObject object : objects) {
+            if (object.isRoutine()) {
+                continue;
+            }
+            // A state transfer may have two guests with one id.
+            boolean isOfGuest = object.file().guest().isPresent();
+            Integer place = isOfGuest ? null : places.putIfAbsent(object.key(), joined.size());
+            if (place == null) {
+                joined.add(object);
+            } else if (object.sections().isEmpty()) {
+                joined.set(place, joined(joined.get(place), object));
+            } else {
+                joined.set(place, joined(object, joined.get(place)));
+            }
+        }
+        return joined;
+    }
+
+    private static ChangedObject joined(ChangedObject main, ChangedObject other) {
+        return new ChangedObject(
+                main.key(),
+                main.file(),
+                Stream.concat(main.sections().stream(), other.sections().stream()).toList(),
+                Stream.concat(main.events().stream(), other.events().stream()).toList(),
+                List.of(),
+                false);
+    }
+
+    /** The tab undoes all objects of a change together, unless one is a guest. */
+    private List<UndoNeed> needsOfWhole(Change change, List<ChangedObject> visible) {
+        if (change.head().takeover().isPresent()
+                || visible.stream().anyMatch(object -> object.key().kind().isGuest())) {
+            return List.of();
+        }
+        return visible.stream()
+                .filter(object -> !object.isRoutine() && !object.sections().isEmpty())
+                .flatMap(object -> UndoNeed.of(object.key(), user).stream())
+                .distinct()
+                .limit(NEEDS_MAX)
+                .toList();
     }
 
     /**
@@ -85,7 +186,7 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
             return false;
         }
         // In a gap, the owner of the file may be the next guest with that id.
-        return guests.withId(object.key().guest().orElse(0)).stream()
+        return view.guests().withId(object.key().guest().orElse(0)).stream()
                 .flatMapToLong(guest -> guest.endIndex().stream())
                 .anyMatch(end -> head.firstIndex() <= end && end <= head.number());
     }
@@ -97,58 +198,117 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
         return isOfSdn ? "sdn" : object.key().kind().label();
     }
 
-    private Row row(ChangeHead head, ChangedObject object) {
+    private Part part(ChangeHead head, ChangedObject object) {
         List<Setting> settings = new ArrayList<>();
         object.sections().forEach(section -> settings.addAll(settingsOf(section)));
         settings.removeIf(setting -> !query.wantsSetting(setting.name()));
-        String word =
+        String action =
                 ACTIONS.stream()
-                        .filter(action -> object.has(action.getKey()))
+                        .filter(entry -> object.has(entry.getKey()))
                         .map(Map.Entry::getValue)
                         .findFirst()
                         .orElseGet(() -> plainAction(object));
-        if (object.key().kind().isGuest() && !word.equals(CHANGED)) {
+        if (object.key().kind().isGuest() && !action.equals(CHANGED)) {
             settings.removeIf(setting -> KnownSettings.ofGuest(setting.name()).is(Trait.GENERATED));
         }
-        boolean isFirstSeen = word.equals(CREATED) && head.takeover().isPresent();
-        boolean isUndoable =
-                object.key().kind().isGuest()
-                        && word.equals(CHANGED)
-                        && !object.sections().isEmpty();
-        long guest = isUndoable ? object.key().guest().orElse(0) : 0;
-        String action = isFirstSeen ? "first seen" : word;
-        String summary = isFirstSeen ? action : ChangeWords.of(head, object).what();
-
-        List<String> choices = isUndoable ? ChosenSettings.namesIn(object.sections()) : List.of();
-        // Unused disks follow from the others.
-        choices = choices.stream().filter(name -> !Disk.isUnused(name)).toList();
-        return row(head, object.label(), kindOf(object), action, summary, settings, guest, choices);
+        if (action.equals(CREATED) && head.takeover().isPresent()) {
+            return new Part(object, "first seen", "first seen", "First seen", settings);
+        }
+        return new Part(
+                object,
+                action,
+                ChangeWords.of(head, object).what(),
+                InterfaceWords.description(head, object),
+                settings);
     }
 
-    private Row row(
-            ChangeHead head,
-            String object,
-            String kind,
-            String action,
-            String summary,
-            List<Setting> settings,
-            long guest,
-            List<String> choices) {
+    private Row row(ChangeHead head, Part part, String request, List<UndoNeed> needsOfWhole)
+            throws IOException {
+        ChangedObject object = part.object();
+        ObjectKey key = object.key();
+        boolean isEditOfGuest =
+                key.kind().isGuest()
+                        && part.action().equals(CHANGED)
+                        && !object.sections().isEmpty();
+        // Unused disks follow from the others.
+        List<String> choices =
+                ChosenSettings.namesIn(isEditOfGuest ? object.sections() : List.of()).stream()
+                        .filter(name -> !Disk.isUnused(name))
+                        .toList();
         return new Row(
                 head.number(),
                 head.label(),
                 seconds(head),
                 allowed.author(head),
                 allowed.node(head),
-                object,
-                kind,
-                action,
-                summary,
-                settings,
-                guest,
+                object.label(),
+                kindOf(object),
+                part.action(),
+                part.summary(),
+                part.settings().stream().map(TabRows::shortened).toList(),
+                isEditOfGuest ? key.guest().orElse(0) : 0,
                 choices,
                 allowed.client(head),
-                Coverage.isUnexplained(head));
+                Coverage.isUnexplained(head),
+                0,
+                request,
+                allowed.task(head).orElse(null),
+                isEditOfGuest
+                        ? choices.stream().map(name -> UndoNeed.ofGuest(key, name)).toList()
+                        : needsOfWhole,
+                new Display(
+                        InterfaceWords.title(object),
+                        shortened(part.description()),
+                        isFirstState(head, object)
+                                ? ""
+                                : Emphasis.of(object).map(Emphasis::label).orElse(""),
+                        isGone(object) ? null : key.name(),
+                        mentions(head, object)));
+    }
+
+    private Row rowForMore(ChangeHead head, int count) {
+        String more = "and %d more".formatted(count);
+        return new Row(
+                head.number(),
+                head.label(),
+                seconds(head),
+                allowed.author(head),
+                allowed.node(head),
+                more,
+                "",
+                CHANGED,
+                CHANGED,
+                List.of(),
+                0,
+                List.of(),
+                allowed.client(head),
+                Coverage.isUnexplained(head),
+                0,
+                "",
+                null,
+                List.of(),
+                Display.plain(more, "Changed"));
+    }
+
+    /** What was there when the history began was not granted then. */
+    private static boolean isFirstState(ChangeHead head, ChangedObject object) {
+        return head.takeover().isPresent() && object.file().pathBefore().isEmpty();
+    }
+
+    private boolean isGone(ChangedObject object) throws IOException {
+        Optional<ChangedFile.Owner> guest = object.file().guest();
+        return guest.isPresent()
+                ? view.guests().of(guest.get()).isDestroyed()
+                : object.effect() == Effect.REMOVED;
+    }
+
+    private static List<String> mentions(ChangeHead head, ChangedObject object) {
+        Stream<ChangeName> undone = head.undone().stream().flatMap(it -> it.names().stream());
+        Stream<ChangeName> causes =
+                object.events().stream()
+                        .filter(Event.CleanedUp.class::isInstance)
+                        .flatMap(event -> ((Event.CleanedUp) event).cause().stream());
+        return Stream.concat(undone, causes).map(ChangeName::toString).distinct().toList();
     }
 
     private static String plainAction(ChangedObject object) {
@@ -172,12 +332,22 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
             // It repeats all settings of its guest, and changes none.
             String name = section.substring(ObjectKey.SNAPSHOT.length());
             boolean isAdded = change.effect() == Effect.ADDED;
-            return List.of(new Setting("snapshot", isAdded ? null : name, isAdded ? name : null));
+            Optional<String> value = Optional.of(name);
+            Optional<String> none = Optional.empty();
+            return List.of(
+                    whole(
+                            key.withSection(""),
+                            "",
+                            new SettingChange(
+                                    "snapshot",
+                                    ValueForm.TEXT,
+                                    isAdded ? none : value,
+                                    isAdded ? value : none)));
         }
         boolean isPlain = List.of("", "options", "rules", GuestLife.LOCATION).contains(section);
         return change.settings().stream()
                 .filter(setting -> !isBookkeeping(key, setting.name()))
-                .map(setting -> setting(isPlain ? "" : section + ": ", setting))
+                .map(setting -> whole(key, isPlain ? "" : section + ": ", setting))
                 .toList();
     }
 
@@ -187,24 +357,57 @@ record TabRows(AllowList allowed, GuestFinder guests, TabQuery query) {
                 && !name.equals(GuestSettings.DELETE);
     }
 
-    /** A setting whose values are masked already. */
-    static Setting setting(String prefix, SettingChange change) {
-        // A list that was only reordered is shown whole.
-        boolean isByItems =
-                change.form().hasItems()
-                        && !(change.added().isEmpty() && change.removed().isEmpty());
+    /** A setting of an object or section, whose values are masked already. */
+    static Setting setting(ObjectKey key, SettingChange change) {
+        return shortened(whole(key, "", change));
+    }
+
+    private static Setting whole(ObjectKey key, String prefix, SettingChange change) {
+        SettingChange written = byItems(change).orElse(change);
+        SettingChange asList = InterfaceWords.withKeysAsList(key, change);
+        Optional<SettingChange> items = byItems(asList);
+        SettingChange shown = items.orElse(asList);
+        Optional<String> before = shown.before().map(it -> InterfaceWords.value(key, shown, it));
+        Optional<String> after = shown.after().map(it -> InterfaceWords.value(key, shown, it));
         return new Setting(
                 prefix + change.name(),
-                shown(isByItems ? joined(change.form(), change.removed()) : change.before()),
-                shown(isByItems ? joined(change.form(), change.added()) : change.after()));
+                written.before().orElse(null),
+                written.after().orElse(null),
+                items.isPresent(),
+                prefix + InterfaceWords.label(key, change),
+                before.equals(written.before()) ? null : before.orElse(""),
+                after.equals(written.after()) ? null : after.orElse(""));
+    }
+
+    /** Only the items that went and came; empty for no list, or one that was only reordered. */
+    private static Optional<SettingChange> byItems(SettingChange change) {
+        ValueForm form = change.form();
+        if (!form.hasItems()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                        new SettingChange(
+                                change.name(),
+                                form,
+                                joined(form, change.removed()),
+                                joined(form, change.added())))
+                .filter(items -> items.before().isPresent() || items.after().isPresent());
     }
 
     private static Optional<String> joined(ValueForm form, List<String> items) {
         return items.isEmpty() ? Optional.empty() : Optional.of(form.join(items));
     }
 
-    private static String shown(Optional<String> value) {
-        return value.map(TabRows::shortened).orElse(null);
+    private static Setting shortened(Setting whole) {
+        UnaryOperator<String> cut = text -> text == null ? null : shortened(text);
+        return new Setting(
+                whole.name(),
+                cut.apply(whole.before()),
+                cut.apply(whole.after()),
+                whole.byItems(),
+                whole.label(),
+                cut.apply(whole.shownBefore()),
+                cut.apply(whole.shownAfter()));
     }
 
     static String shortened(String text) {

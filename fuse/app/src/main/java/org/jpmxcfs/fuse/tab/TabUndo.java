@@ -67,7 +67,9 @@ public record TabUndo(
                                 && Disclosure.TAB.shows(kind, change.name())
                                 && (user.isRoot() || !needsRoot(change));
                 (isSent ? settings : forRoot)
-                        .add(TabRows.setting("", Disclosure.TAB.of(kind, change)));
+                        .add(
+                                TabRows.setting(
+                                        update.present().key(), Disclosure.TAB.of(kind, change)));
             }
             List<String> names = settings.stream().map(Setting::name).toList();
             return new Parts(

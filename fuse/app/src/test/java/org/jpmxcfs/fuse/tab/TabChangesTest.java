@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.tab;
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.jpmxcfs.fuse.tab.TabStory.ofGuest;
 import static org.jpmxcfs.fuse.tab.TabStory.user;
+import static org.jpmxcfs.fuse.tab.TabStory.written;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -185,9 +186,11 @@ class TabChangesTest {
         assertEquals(
                 List.of("migrated", "snapshot taken", "changed", "created"),
                 rows.stream().map(Row::action).toList());
-        assertEquals(List.of(new Setting("node", "node1", "node2")), rows.get(0).settings());
-        assertEquals(List.of(new Setting("snapshot", null, "s1")), rows.get(1).settings());
-        assertEquals(List.of(new Setting("cores", "1", "2")), rows.get(2).settings());
+        assertEquals(
+                List.of(Setting.plain("node", "node1", "node2")), written(rows.get(0).settings()));
+        assertEquals(
+                List.of(Setting.plain("snapshot", null, "s1")), written(rows.get(1).settings()));
+        assertEquals(List.of(Setting.plain("cores", "1", "2")), written(rows.get(2).settings()));
         assertEquals(List.of(0L, 0L, 100L, 0L), rows.stream().map(Row::guest).toList());
     }
 
@@ -205,8 +208,8 @@ class TabChangesTest {
 
         assertEquals(List.of("vm 101 db"), ofNode.stream().map(Row::object).toList());
         assertEquals(
-                List.of(List.of(new Setting("memory", null, "512"))),
-                ofSetting.stream().map(Row::settings).toList());
+                List.of(List.of(Setting.plain("memory", null, "512"))),
+                ofSetting.stream().map(row -> written(row.settings())).toList());
         assertEquals(List.of(time), ofTime.stream().map(Row::time).toList());
         assertEquals(List.of("vm 102 gone"), destroyed.stream().map(Row::object).toList());
     }
@@ -428,7 +431,9 @@ class TabChangesTest {
         assertEquals(
                 List.of("file multipath-overrides.conf", "multipath 36a"),
                 rows.stream().map(Row::object).toList());
-        assertTrue(rows.get(1).settings().contains(new Setting("no-path-retry", null, "queue")));
+        assertTrue(
+                written(rows.get(1).settings())
+                        .contains(Setting.plain("no-path-retry", null, "queue")));
         assertEquals(List.of(), rows(user("c@pve", "/=Sys.Syslog"), ALL));
     }
 

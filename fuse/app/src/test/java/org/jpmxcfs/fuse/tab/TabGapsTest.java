@@ -76,7 +76,7 @@ class TabGapsTest {
     void shouldShowItsOwnGapIfItIsAskedForAVersionThatItLacks() throws IOException {
         addNode("xx..xx");
         List<Period> periods = nodes.get(0).tab().periods();
-        long cursor = PageBounds.VERSION_MARK + periods.get(1).after();
+        long cursor = PageCursor.VERSION_MARK + periods.get(1).after();
 
         TabChanges page = page(0, cursor, 50, 0, List.of(new Period(0, Coverage.OPEN, 0)));
 
@@ -90,7 +90,7 @@ class TabGapsTest {
         ClusterStory story = nodes.get(0).story();
         Author task = story.task("alice@pve", "qmsnapshot 100");
         story.later(task).save(TabStory.WEB, "cores: 1\nlock: snapshot\n");
-        long cursor = PageBounds.VERSION_MARK + story.lastIndex() + 1;
+        long cursor = PageCursor.VERSION_MARK + story.lastIndex() + 1;
         story.later(ClusterStory.worker("bob@pve", "")).save("datacenter.cfg", "keyboard: de\n");
         story.later(task).save(TabStory.WEB, "cores: 3\n");
 
@@ -191,8 +191,8 @@ class TabGapsTest {
         List<String> lines = history().out().lines().toList();
 
         assertEquals(16, rows.size());
-        assertTrue(rows.get(15).summary().startsWith("not recorded in 14 gaps between "));
-        assertEquals(14, rows.get(15).settings().size());
+        assertTrue(rows.get(14).summary().startsWith("not recorded in 14 gaps between "));
+        assertEquals(14, rows.get(14).settings().size());
         assertEquals(17, lines.size());
         assertTrue(lines.get(16).startsWith("Changes were not recorded in 14 gaps between "));
         assertEquals(
@@ -316,8 +316,8 @@ class TabGapsTest {
                             others.stream().flatMap(List::stream).toList());
             marks.addAll(marks(page));
             cursor = page.older();
-            if (cursor > PageBounds.VERSION_MARK) {
-                source = covering(periods, cursor - PageBounds.VERSION_MARK);
+            if (cursor > PageCursor.VERSION_MARK) {
+                source = covering(periods, cursor - PageCursor.VERSION_MARK);
             }
         } while (cursor != 0 && marks.size() < 100);
         return String.join(" ", marks);

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 
 /** A history, and the tab that shows it. */
 record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
@@ -35,6 +36,13 @@ record TabStory(ClusterStory story, Path directory) implements AutoCloseable {
 
     static TabQuery ofGuest(long id) {
         return new TabQuery(id, "", "", "", 0, 0, 0, false, 0);
+    }
+
+    /** Settings with only their names and values, as the files have them. */
+    static List<Setting> written(List<Setting> settings) {
+        return settings.stream()
+                .map(one -> Setting.plain(one.name(), one.before(), one.after()))
+                .toList();
     }
 
     /** A user saves a file through Proxmox's API. Returns the number of the change. */

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.tab;
 
 import static org.jpmxcfs.fuse.tab.TabStory.WEB;
 import static org.jpmxcfs.fuse.tab.TabStory.user;
+import static org.jpmxcfs.fuse.tab.TabStory.written;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -51,8 +52,8 @@ class TabUndoTest {
         assertEquals("1ad35b1e740bda2e038e336ceef9c57b44f90b83", plan.digest());
         assertEquals(List.of(Map.of("memory", "2048", "delete", "onboot")), plan.requests());
         assertEquals(
-                List.of(new Setting("memory", "512", "2048"), new Setting("onboot", "1", null)),
-                plan.settings());
+                List.of(Setting.plain("memory", "512", "2048"), Setting.plain("onboot", "1", null)),
+                written(plan.settings()));
     }
 
     @Test
