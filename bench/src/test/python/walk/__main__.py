@@ -24,7 +24,7 @@ from undoing import Attempt, Clients, Undoing
 
 
 def play(cluster: Cluster, clients: Clients, seed: int, undo_count: int, report: Report) -> None:
-    """Judges the attempts of one history, up to the first fault."""
+    """Judges the attempts of one history, as long as a replay can lead to their state."""
     cluster.reset()
     history = History(cluster, Journal(clients.shell.program), seed)
     try:
@@ -47,6 +47,7 @@ def play(cluster: Cluster, clients: Clients, seed: int, undo_count: int, report:
             print(*("    " + line for line in reasons + attempt.output.splitlines()), sep="\n")
         if verdict in FAULTS:
             print_details(history, attempt)
+        if verdict in (Verdict.WRONG, Verdict.HALF):
             return
 
 

@@ -31,8 +31,14 @@ def require(condition: object, why: str) -> None:
 
 
 def guest_list() -> dict[str, Json]:
-    with open(TREE + "/.vmlist") as file:
-        return json.load(file).get("ids", {})
+    """Not from .vmlist, which pmxcfs shows unchanged for a second."""
+    return {
+        name.removesuffix(".conf"): dict(node=node, type=kind)
+        for node in os.listdir(TREE + "/nodes")
+        for kind, directory in (("qemu", "qemu-server"), ("lxc", "lxc"))
+        for name in os.listdir(f"{TREE}/nodes/{node}/{directory}")
+        if re.fullmatch(r"\d+\.conf", name)
+    }
 
 
 def guests(*types: str) -> list[str]:

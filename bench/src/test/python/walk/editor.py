@@ -128,7 +128,7 @@ class Editor:
 
     def choose(self, states: list[State]) -> tuple[str, Step]:
         """The next step after a history with these states, with its kind and verb."""
-        if self.random.random() < 0.12:
+        if self.random.random() < 0.1:
             verb, step = self.section() if self.random.random() < 0.8 else self.note()
             return "hand " + verb, step
         files = {path: data for path, data in states[-1].files if EDITED.fullmatch(path) and data.strip()}

@@ -65,7 +65,7 @@ class History:
             if script_index is not None and len(self.steps) >= script_index:
                 script_index = None
                 self.run_script()
-            elif self.random.random() < 0.48:
+            elif self.random.random() < 0.4:
                 self.add(Actor.HAND, lambda: self.editor.choose(self.states))
             else:
                 self.add(Actor.COMMAND, self.administrator.choose)
