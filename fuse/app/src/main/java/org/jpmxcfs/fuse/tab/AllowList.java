@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -24,6 +23,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.FileFamily;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
@@ -39,26 +39,6 @@ final class AllowList {
 
     private static final String SDN_APPLIED = "sdn/.running-config";
     private static final String METRIC_SERVERS = "status.cfg";
-
-    /** Of these files the tab only says that they have changed. */
-    private static final Pattern NAMED_FILES =
-            Pattern.compile(
-                    """
-                    (corosync|ceph|multipath-overrides|vzdump|virtual-guest/cpu-models)\\.conf
-                    | vzdump\\.cron""",
-                    Pattern.COMMENTS);
-
-    /** Named only to an auditor of all of SDN, because each entry may have its own permissions. */
-    private static final Pattern ROUTING_FILES =
-            Pattern.compile("sdn/(fabrics|route-maps|prefix-lists)\\.cfg");
-
-    /** The same for mappings and notifications, if the objects in them cannot be read. */
-    private static final Pattern MAPPING_FILES =
-            Pattern.compile("(notifications|mapping/[a-z]+)\\.cfg");
-
-    /** Proxmox shows these object by object. */
-    private static final Pattern OBJECT_FILES =
-            Pattern.compile("(storage|user|domains|sdn/[a-z]+)\\.cfg");
 
     private final TabUser user;
     private final GuestFinder guests;
@@ -178,10 +158,10 @@ final class AllowList {
         if (path.equals(SDN_APPLIED)) {
             return privileges.mayReadSdn("/sdn");
         }
-        if (ROUTING_FILES.matcher(path).matches()) {
+        if (FileFamily.ROUTING.has(path)) {
             return user.hasThroughout("/sdn", "SDN.Audit");
         }
-        if (MAPPING_FILES.matcher(path).matches()) {
+        if (FileFamily.MAPPINGS.has(path)) {
             return user.auditsAllMappings() && hasNoKnownObjects(file);
         }
         if (path.equals(METRIC_SERVERS)) {
@@ -190,10 +170,10 @@ final class AllowList {
         if (file.isCertificate()) {
             return user.auditsDatacenter() || user.auditsNode(nodeIn(path));
         }
-        if (NAMED_FILES.matcher(path).matches()) {
+        if (FileFamily.DATACENTER.has(path)) {
             return user.auditsDatacenter();
         }
-        return OBJECT_FILES.matcher(path).matches()
+        return FileFamily.BY_OBJECT.has(path)
                 && (user.hasObjectPaths()
                         ? hasNoKnownObjects(file) && user.auditsEverything()
                         : user.auditsDatacenter());

@@ -361,12 +361,14 @@ public record HistoryTab(
                         command,
                         plan.notes(),
                         false,
-                        only);
+                        only,
+                        parts.reason());
             }
         }
         if (!plan.isEmpty()) {
             throw new RefusedException(
-                    "change %s cannot be undone by requests to Proxmox".formatted(label),
+                    "change %s cannot be undone by requests: it would create, remove or rewrite a whole file"
+                            .formatted(label),
                     "run '%s' in a root shell".formatted(command));
         }
         // An empty plan has notes if the undo is pending. The route shows only the first note.
@@ -385,6 +387,7 @@ public record HistoryTab(
                 command,
                 List.of(reason),
                 true,
-                only);
+                only,
+                "");
     }
 }

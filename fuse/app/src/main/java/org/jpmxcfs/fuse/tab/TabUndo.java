@@ -1,15 +1,19 @@
 package org.jpmxcfs.fuse.tab;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 
 /**
@@ -26,6 +30,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
  * @param undone whether the change is set back already, if only as a pending change; there are no
  *     requests then
  * @param only the settings that were asked for; empty for the whole change
+ * @param reason why the tab cannot set back those {@code forRoot}; empty if there are none
  */
 public record TabUndo(
         String source,
@@ -37,51 +42,55 @@ public record TabUndo(
         String command,
         List<String> notes,
         boolean undone,
-        List<String> only) {
-
-    /** Lines of a configuration that Proxmox accepts from root@pam only. */
-    private static final Pattern OF_ROOT =
-            Pattern.compile(
-                    """
-                    (args|hookscript|parallel\\d+|dev\\d+):.*
-                    | serial\\d+:(?!socket$).*
-                    | hostpci\\d+:(?!.*\\bmapping=).*
-                    | usb\\d+:(?!.*\\b(mapping=|spice)).*""",
-                    Pattern.COMMENTS | Pattern.DOTALL);
+        List<String> only,
+        String reason) {
 
     /** The settings and requests of an update, divided by who may send them. */
     record Parts(
-            List<Setting> settings, List<Map<String, String>> requests, List<Setting> forRoot) {
+            List<Setting> settings,
+            List<Map<String, String>> requests,
+            List<Setting> forRoot,
+            String reason) {
         static Parts of(GuestUpdate update, TabUser user) {
             ObjectKind kind = update.present().key().kind();
             List<Setting> settings = new ArrayList<>();
             List<Setting> forRoot = new ArrayList<>();
+            Set<String> reasons = new LinkedHashSet<>();
             for (SettingChange change : update.changes()) {
                 if (Disk.isUnused(change.name())) {
                     continue; // Proxmox keeps that list itself
                 }
-                boolean isSent =
-                        GuestUpdate.isForApi(change)
-                                && !update.changesSlot()
-                                && !update.exchangesDisk()
-                                && Disclosure.TAB.shows(kind, change.name())
-                                && (user.isRoot() || !needsRoot(change));
-                (isSent ? settings : forRoot)
+                Optional<String> obstacle = obstacle(update, change, user);
+                obstacle.ifPresent(reasons::add);
+                (obstacle.isEmpty() ? settings : forRoot)
                         .add(
                                 TabRows.setting(
                                         update.present().key(), Disclosure.TAB.of(kind, change)));
             }
             List<String> names = settings.stream().map(Setting::name).toList();
             return new Parts(
-                    settings, update.parameters(change -> names.contains(change.name())), forRoot);
+                    settings,
+                    update.parameters(change -> names.contains(change.name())),
+                    forRoot,
+                    String.join("; ", reasons));
         }
     }
 
-    private static boolean needsRoot(SettingChange change) {
-        return Stream.concat(change.before().stream(), change.after().stream())
-                .anyMatch(
-                        value ->
-                                OF_ROOT.matcher(change.name() + ':' + value).matches()
-                                        || Disk.hostPath(change.name(), value).isPresent());
+    /** Why a user cannot send a setting. */
+    private static Optional<String> obstacle(
+            GuestUpdate update, SettingChange change, TabUser user) {
+        ObjectKind kind = update.present().key().kind();
+        String name = change.name();
+        if (update.changesSlot() || update.exchangesDisk()) {
+            return Optional.of("a volume would change its slot, or take that of another one");
+        } else if (!GuestUpdate.isForApi(change) || !Disclosure.TAB.shows(kind, name)) {
+            return Optional.of(name + " is secret or unknown, or only a write of the file sets it");
+        }
+        SettingRow row = KnownSettings.of(kind, name);
+        boolean needsRoot =
+                Stream.concat(change.before().stream(), change.after().stream())
+                        .anyMatch(it -> row.needsRoot(it) || Disk.hostPath(name, it).isPresent());
+        return Optional.of("Proxmox accepts %s from root@pam only".formatted(name))
+                .filter(reason -> needsRoot && !user.isRoot());
     }
 }

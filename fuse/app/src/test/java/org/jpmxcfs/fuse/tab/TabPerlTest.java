@@ -214,7 +214,7 @@ class TabPerlTest {
                 asked ->
                         new TabUndo(
                                 "", "", "", List.of(), List.of(), List.of(), "", List.of(), false,
-                                null));
+                                null, ""));
         try (ControlServer server = new ControlServer(socket(), older)) {
             server.start(false);
 

@@ -127,6 +127,7 @@ class TabUndoTest {
             boolean isSent = user.isRoot() ? isSentByRoot : isSentByOwner;
             assertEquals(isSent ? List.of(Map.of(name, value)) : List.of(), plan.requests());
             assertEquals(isSent ? 0 : 1, plan.forRoot().size());
+            assertEquals(!isSent, plan.reason().contains(name), plan::reason);
             assertTrue(plan.command().matches("jpmxcfs undo [a-z]{8}"), plan.command());
             assertFalse(plan.toString().contains("SECRET"), plan.toString());
         }

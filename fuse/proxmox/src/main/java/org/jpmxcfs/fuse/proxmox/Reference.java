@@ -2,20 +2,12 @@ package org.jpmxcfs.fuse.proxmox;
 
 import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.KEEP;
 import static org.jpmxcfs.fuse.proxmox.Reference.IfGone.REMOVE_SECTION;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.CONTROLLER;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.CPU_MODEL;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.DNS_SERVER;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.GROUP;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.GUEST;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.IPAM;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.MAPPING;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.NODE;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.POOL;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.ROLE;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.STORAGE;
 import static org.jpmxcfs.fuse.proxmox.Reference.Target.USER;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.VNET;
-import static org.jpmxcfs.fuse.proxmox.Reference.Target.ZONE;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -80,6 +73,11 @@ public record Reference(
 
         Target() {
             this("(.*)");
+        }
+
+        /** The target for which a word of the table of settings stands. */
+        public static Target of(String word) {
+            return valueOf(SettingRow.constantOf(word));
         }
     }
 
@@ -146,18 +144,12 @@ public record Reference(
 
     /** Files whose sections are what others name. */
     public static final Map<String, Target> DEFINITIONS =
-            Map.ofEntries(
-                    Map.entry("storage.cfg", STORAGE),
-                    Map.entry("ha/groups.cfg", GROUP),
-                    Map.entry("sdn/zones.cfg", ZONE),
-                    Map.entry("sdn/vnets.cfg", VNET),
-                    Map.entry("sdn/controllers.cfg", CONTROLLER),
-                    Map.entry("sdn/ipams.cfg", IPAM),
-                    Map.entry("sdn/dns.cfg", DNS_SERVER),
-                    Map.entry("virtual-guest/cpu-models.conf", CPU_MODEL),
-                    Map.entry("mapping/pci.cfg", MAPPING),
-                    Map.entry("mapping/usb.cfg", MAPPING),
-                    Map.entry("mapping/directory.cfg", MAPPING));
+            Stream.of(ObjectKind.values())
+                    .filter(kind -> kind.isSection() && kind.target().isPresent())
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    kind -> kind.sectionFile().orElseThrow(),
+                                    kind -> Target.of(kind.target().orElseThrow())));
 
     Reference with(IfGone other) {
         return new Reference(file, places, target, other);
@@ -217,7 +209,7 @@ public record Reference(
         return new Reference(
                 file,
                 within(isField, placesNamed(referent.place(), row)),
-                Target.valueOf(SettingRow.constantOf(referent.target())),
+                Target.of(referent.target()),
                 IfGone.valueOf(SettingRow.constantOf(referent.ifGone())));
     }
 

@@ -5,9 +5,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.settings.FileFamily;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.history.LiveHistory;
@@ -22,12 +22,6 @@ import org.jpmxcfs.materializer.tree.WatchedFiles;
  * that one of Proxmox's programs has written it. So the files of a newer Proxmox are safe.
  */
 public record StateFiles(Journal journal) {
-    /** Known configuration that has no objects, and no counter in {@code .version}. */
-    private static final Pattern OTHER_CONFIGURATION =
-            Pattern.compile(
-                    "(ceph|sdn/firewall|priv/(acme|ceph|import|ldap|metricserver|realm|storage|zfs))/.+"
-                            + "|priv/[^/]+\\.keyring|multipath-overrides\\.conf");
-
     /** How many of a file's newest changes are searched for one by Proxmox. */
     private static final int CHANGES_MAX = 64;
 
@@ -46,7 +40,7 @@ public record StateFiles(Journal journal) {
         return !BackgroundPaths.isState(path)
                 && !ObjectFile.hasObjects(path)
                 && !WatchedFiles.paths().contains(path)
-                && !OTHER_CONFIGURATION.matcher(path).matches();
+                && !FileFamily.UNWATCHED.has(path);
     }
 
     /** Whether a file is state, judged by the changes after an entry. */

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.proxmox.References.Named;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.UserFile.EntryType;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /** Finds dangling references. */
 final class ReferenceCheck {
@@ -85,9 +86,9 @@ final class ReferenceCheck {
                 known(Target.NODE).add(node.id().substring(node.id().indexOf('_') + 1));
             }
         }
-        known(Target.STORAGE).add("local"); // Proxmox has it without a definition, too
-        known(Target.IPAM).add("pve"); // likewise
-        known(Target.USER).add(UserFile.ROOT);
+        for (ObjectKind kind : ObjectKind.values()) {
+            kind.target().ifPresent(word -> known(Target.of(word)).addAll(kind.builtIn()));
+        }
         files.users(EntryType.USER).forEach(user -> known(Target.USER).add(user.id()));
         files.users(EntryType.TOKEN).forEach(token -> known(Target.USER).add(token.id()));
         files.users(EntryType.GROUP).forEach(group -> known(Target.USER).add("@" + group.id()));

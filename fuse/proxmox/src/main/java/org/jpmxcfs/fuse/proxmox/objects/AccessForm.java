@@ -14,7 +14,9 @@ import org.jpmxcfs.fuse.proxmox.LineCache;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.UserFile.Entry;
 import org.jpmxcfs.fuse.proxmox.UserFile.EntryType;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
@@ -35,7 +37,7 @@ final class AccessForm implements FileForm {
                     EntryType.ACL, ObjectKind.PERMISSION);
 
     private static final ObjectKey NEW_LINES = new ObjectKey(ObjectKind.ACCESS, "");
-    private static final Set<String> ESCAPED = Set.of("firstname", "lastname", "comment");
+
     private static final int GRANTS_PER_LINE_MAX = 10_000;
 
     private static final LineCache<Optional<Definitions>> DEFINITIONS =
@@ -146,6 +148,10 @@ final class AccessForm implements FileForm {
         }
     }
 
+    private static boolean isEscaped(EntryType type, String field) {
+        return KnownSettings.of(KINDS.get(type), field).is(Trait.ESCAPED);
+    }
+
     private static ObjectKey keyOf(Entry entry) {
         return new ObjectKey(KINDS.get(entry.type()), Names.toText(entry.id()));
     }
@@ -164,7 +170,7 @@ final class AccessForm implements FileForm {
             if (!value.isEmpty()) {
                 settings.put(
                         field.name(),
-                        ESCAPED.contains(field.name())
+                        isEscaped(entry.type(), field.name())
                                 ? Escapes.decode(value)
                                 : Names.toText(value));
             }
@@ -193,7 +199,7 @@ final class AccessForm implements FileForm {
         }
         int place = placeOf(lines, key);
         String text = value.orElse("");
-        String written = ESCAPED.contains(setting) ? Escapes.encode(text) : Names.ofText(text);
+        String written = isEscaped(type, setting) ? Escapes.encode(text) : Names.ofText(text);
         lines.set(place, UserFile.entryIn(lines.get(place)).orElseThrow().with(setting, written));
     }
 

@@ -29,9 +29,6 @@ public record KeyedItems(ObjectKind kind, String setting) {
     /** The key of the default option of a property string. */
     public static final String DEFAULT = "";
 
-    /** Options that count as one with another: a gateway only fits its address. */
-    private static final Map<String, String> COUPLED = Map.of("gw", "ip", "gw6", "ip6");
-
     /** The items in their order; empty if the setting has none, or the value repeats a key. */
     public Optional<Map<String, String>> of(Optional<String> value) {
         if (!form().isSet()) {
@@ -109,13 +106,14 @@ public record KeyedItems(ObjectKind kind, String setting) {
                 return Optional.empty();
             }
         }
-        COUPLED.forEach(
-                (name, key) -> {
-                    String option = options.remove(name);
-                    if (option != null) {
-                        options.merge(key, option, (one, other) -> one + "," + other);
-                    }
-                });
+        KnownSettings.coupledOptions()
+                .forEach(
+                        (name, key) -> {
+                            String option = options.remove(name);
+                            if (option != null) {
+                                options.merge(key, option, (one, other) -> one + "," + other);
+                            }
+                        });
         return Optional.of(options);
     }
 

@@ -5,7 +5,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
-import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
@@ -28,14 +27,6 @@ public record ObjectKey(ObjectKind kind, String name, String section) {
     private static final Pattern OF_GUEST =
             Pattern.compile("(?:/vms/)?([1-9]\\d{0,9})(?:-\\d+| \\S+)?");
 
-    private static final Set<ObjectKey> BUILT_IN =
-            Set.of(
-                    new ObjectKey(ObjectKind.USER, UserFile.ROOT),
-                    new ObjectKey(ObjectKind.REALM, "pam"),
-                    new ObjectKey(ObjectKind.REALM, "pve"),
-                    new ObjectKey(ObjectKind.STORAGE, "local"),
-                    new ObjectKey(ObjectKind.IPAM, "pve"));
-
     public ObjectKey(ObjectKind kind, String name) {
         this(kind, name, "");
     }
@@ -46,7 +37,7 @@ public record ObjectKey(ObjectKind kind, String name, String section) {
 
     /** Whether it exists before Proxmox first writes it to its file. */
     public boolean isBuiltIn() {
-        return BUILT_IN.contains(this);
+        return section.isEmpty() && kind.builtIn().contains(name);
     }
 
     public boolean isSnapshot() {

@@ -112,6 +112,16 @@ public final class KnownSettings {
         return BOOLEAN_OPTIONS.contains(key);
     }
 
+    /** The options of a disk that describe its volume, and that nobody chooses. */
+    public static List<String> measuredOptions() {
+        return wordsOf(SettingTable.MEASURED_OPTIONS);
+    }
+
+    /** For each option inside a value that only fits another one, that other one. */
+    public static Map<String, String> coupledOptions() {
+        return SettingTable.COUPLED_OPTIONS;
+    }
+
     /** The rows of all kinds that fit a name, the most specific first. */
     private static List<SettingRow> rowsFor(String setting) {
         List<SettingRow> rows = FOUND.get(setting);

@@ -13,7 +13,7 @@ public enum ObjectKind {
     CLUSTER_FIREWALL("firewall"),
     DATACENTER("datacenter"),
     NODE("node"),
-    USER("user"),
+    USER("user", "", "user", "root@pam"),
     TOKEN("token"),
     GROUP("group"),
     POOL("pool"),
@@ -22,27 +22,27 @@ public enum ObjectKind {
     PERMISSION("permission"),
     /** The lines of unknown types in {@code user.cfg}, with a setting for each type. */
     ACCESS("access"),
-    STORAGE("storage", "storage.cfg"),
+    STORAGE("storage", "storage.cfg", "storage", "local"),
     MULTIPATH("multipath", "multipath.cfg"),
     JOB("job", "jobs.cfg"),
     REPLICATION("replication", "replication.cfg"),
     HA_RESOURCE("ha", "ha/resources.cfg"),
-    HA_GROUP("ha-group", "ha/groups.cfg"),
+    HA_GROUP("ha-group", "ha/groups.cfg", "group"),
     HA_RULE("ha-rule", "ha/rules.cfg"),
-    ZONE("zone", "sdn/zones.cfg"),
-    VNET("vnet", "sdn/vnets.cfg"),
+    ZONE("zone", "sdn/zones.cfg", "zone"),
+    VNET("vnet", "sdn/vnets.cfg", "vnet"),
     SUBNET("subnet", "sdn/subnets.cfg"),
-    SDN_CONTROLLER("sdn-controller", "sdn/controllers.cfg"),
-    IPAM("ipam", "sdn/ipams.cfg"),
-    SDN_DNS("sdn-dns", "sdn/dns.cfg"),
+    SDN_CONTROLLER("sdn-controller", "sdn/controllers.cfg", "controller"),
+    IPAM("ipam", "sdn/ipams.cfg", "ipam", "pve"),
+    SDN_DNS("sdn-dns", "sdn/dns.cfg", "dns-server"),
     FABRIC("fabric", "sdn/fabrics.cfg"),
-    REALM("realm", "domains.cfg"),
+    REALM("realm", "domains.cfg", "", "pam", "pve"),
     NOTIFICATION("notification", "notifications.cfg"),
     METRIC_SERVER("metric-server", "status.cfg"),
-    PCI_MAPPING("pci-mapping", "mapping/pci.cfg"),
-    USB_MAPPING("usb-mapping", "mapping/usb.cfg"),
-    DIRECTORY_MAPPING("dir-mapping", "mapping/directory.cfg"),
-    CPU_MODEL("cpu-model", "virtual-guest/cpu-models.conf"),
+    PCI_MAPPING("pci-mapping", "mapping/pci.cfg", "mapping"),
+    USB_MAPPING("usb-mapping", "mapping/usb.cfg", "mapping"),
+    DIRECTORY_MAPPING("dir-mapping", "mapping/directory.cfg", "mapping"),
+    CPU_MODEL("cpu-model", "virtual-guest/cpu-models.conf", "cpu-model"),
     /** A section of an unknown file, named {@code PATH ID}. */
     SECTION("section"),
     /** A file that has no objects. Its name is its path. */
@@ -50,14 +50,22 @@ public enum ObjectKind {
 
     private final String label;
     private final String sectionFile; // the file with a section for each; empty if there is none
+    private final String target; // by which references name it; empty if none does
+    private final String builtIn; // the ids that exist without a definition, with blanks
 
     ObjectKind(String label) {
         this(label, "");
     }
 
     ObjectKind(String label, String sectionFile) {
+        this(label, sectionFile, "");
+    }
+
+    ObjectKind(String label, String sectionFile, String target, String... builtIn) {
         this.label = label;
         this.sectionFile = sectionFile;
+        this.target = target;
+        this.builtIn = String.join(" ", builtIn);
     }
 
     public String label() {
@@ -67,6 +75,16 @@ public enum ObjectKind {
     /** The file that has a section for each object of this kind, if there is one. */
     public Optional<String> sectionFile() {
         return Optional.of(sectionFile).filter(path -> !path.isEmpty());
+    }
+
+    /** The word behind the arrow of the rows in {@link SettingTable} that name such an object. */
+    public Optional<String> target() {
+        return Optional.of(target).filter(word -> !word.isEmpty());
+    }
+
+    /** The ids of the objects that Proxmox has without a definition. */
+    public List<String> builtIn() {
+        return builtIn.isEmpty() ? List.of() : List.of(builtIn.split(" ", -1));
     }
 
     /** Whether each object of this kind is a section of a file. */

@@ -1,8 +1,11 @@
 package org.jpmxcfs.fuse.proxmox.settings;
 
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,8 +14,7 @@ import java.util.Set;
  *
  * @param name as in the table, such as {@code scsi[n]}
  * @param defaultKey of a property string: the option that may be written without its key, or ""
- * @param secretPart names the part of the value that is secret, if only a part is
- * @param needs the setting that a request to the API has to send along with this one
+ * @param attributes its words of the form {@code KEY=VALUE}
  */
 public record SettingRow(
         Set<ObjectKind> kinds,
@@ -21,8 +23,7 @@ public record SettingRow(
         String defaultKey,
         Audience audience,
         Set<Trait> traits,
-        Optional<String> secretPart,
-        Optional<String> needs,
+        Map<String, String> attributes,
         Optional<Referent> referent) {
 
     /** Ends the name of a row for numbered settings. */
@@ -30,6 +31,8 @@ public record SettingRow(
 
     /** Ends the name of a row for all settings that begin alike. */
     static final String ANY = "*";
+
+    private static final Set<String> ATTRIBUTES = Set.of("mask", "needs", "unless");
 
     /** The default for settings that have no row. */
     static final SettingRow UNKNOWN = parse(Set.of(), List.of(ANY, "text", "shell"));
@@ -70,7 +73,11 @@ public record SettingRow(
         /** It says whether, where or for what the object may be used. */
         AVAILABILITY,
         /** Of a storage: the API edits it, and its plugin then rewrites no secret. */
-        ADJUSTABLE
+        ADJUSTABLE,
+        /** In {@code user.cfg}, its value has percent escapes. */
+        ESCAPED,
+        /** The API accepts it from root@pam only. */
+        ROOT_ONLY
     }
 
     /**
@@ -89,13 +96,11 @@ public record SettingRow(
             throw new IllegalArgumentException("a row needs a name, a form and an audience");
         }
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
-        Optional<String> secretPart = Optional.empty();
-        Optional<String> needs = Optional.empty();
+        Map<String, String> attributes = new HashMap<>();
         for (String word : words.subList(3, end)) {
-            if (word.startsWith("mask=")) {
-                secretPart = Optional.of(word.substring("mask=".length()));
-            } else if (word.startsWith("needs=")) {
-                needs = Optional.of(word.substring("needs=".length()));
+            int equals = word.indexOf('=');
+            if (equals > 0 && ATTRIBUTES.contains(word.substring(0, equals))) {
+                attributes.put(word.substring(0, equals), word.substring(equals + 1));
             } else {
                 traits.add(Trait.valueOf(constantOf(word)));
             }
@@ -108,8 +113,7 @@ public record SettingRow(
                 form.length > 1 ? form[1] : "",
                 Audience.valueOf(constantOf(words.get(2))),
                 Set.copyOf(traits),
-                secretPart,
-                needs,
+                Map.copyOf(attributes),
                 arrow < 0
                         ? Optional.empty()
                         : Optional.of(referentIn(words.subList(arrow + 1, words.size()))));
@@ -146,7 +150,25 @@ public record SettingRow(
 
     /** Whether its value is a secret, or has a part that is one. */
     public boolean hasSecret() {
-        return audience == Audience.SECRET || secretPart.isPresent();
+        return audience == Audience.SECRET || secretPart().isPresent();
+    }
+
+    /** Names the part of the value that is secret, if only a part is. */
+    public Optional<String> secretPart() {
+        return Optional.ofNullable(attributes.get("mask"));
+    }
+
+    /** The setting that a request to the API has to send along with this one. */
+    public Optional<String> needs() {
+        return Optional.ofNullable(attributes.get("needs"));
+    }
+
+    /** Whether the API accepts a value from root@pam only. */
+    public boolean needsRoot(String value) {
+        String unless = attributes.get("unless");
+        List<String> exceptions = unless == null ? List.of() : List.of(unless.split(",", -1));
+        return is(Trait.ROOT_ONLY)
+                && Collections.disjoint(exceptions, List.of(value.split("[,=]", -1)));
     }
 
     /** Whether a key names the default option. Disks take both of Proxmox's words for it. */

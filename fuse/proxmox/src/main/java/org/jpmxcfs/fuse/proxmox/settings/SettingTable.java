@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.settings;
 
+import java.util.Map;
+
 /**
  * The only table of Proxmox's settings, with one row for a setting. {@link KnownSettings} looks
  * them up.
@@ -18,6 +20,7 @@ package org.jpmxcfs.fuse.proxmox.settings;
  *   TRAIT       see {@link SettingRow.Trait}
  *   mask=PART   the part of the value that is secret; see SecretSettings
  *   needs=NAME  the setting that a request has to send along with this one
+ *   unless=LIST the words in a value that lift root-only
  *   -> TARGET [in PLACE] [else ACTION]
  *               what the value names, where if it is not a list of names, and what happens
  *               when all of that is gone (by default nothing); see Reference. Not for
@@ -38,7 +41,7 @@ final class SettingTable {
             delete                      text             all     state
             description                 text             tab     free-text
             digest                      text             shell   state
-            hookscript                  text             all     -> storage in volumes
+            hookscript                  text             all     root-only -> storage in volumes
             lock                        text             all     state routine
             lxc.*                       lines            tab
             lxc.environment*            lines            shell   mask=variable
@@ -65,7 +68,7 @@ final class SettingTable {
             agent                       options:enabled  all
             allow-ksm                   boolean          tab
             amd-sev                     text             tab
-            args                        text             tab
+            args                        text             tab     root-only
             audio[n]                    options:device   all     device
             autostart                   boolean          all
             balloon                     text             all
@@ -80,7 +83,7 @@ final class SettingTable {
             cpu                         options:cputype  all     -> cpu-model in custom-cpu
             efidisk[n]                  options:file     all     disk -> storage in volumes
             freeze                      boolean          all
-            hostpci[n]                  options:host     all     device -> mapping in option:mapping
+            hostpci[n]                  options:host     all     device root-only unless=mapping -> mapping in option:mapping
             hotplug                     text             all
             hugepages                   text             all
             ide[n]                      options:file     all     disk sorted -> storage in volumes
@@ -97,7 +100,7 @@ final class SettingTable {
             name                        text             all     free-text
             numa                        boolean          all
             numa[n]                     text             all
-            parallel[n]                 options          all     device
+            parallel[n]                 options          all     device root-only
             reboot                      boolean          all
             rng[n]                      options:source   all     device
             running-nets-host-mtu       text             shell   state
@@ -106,7 +109,7 @@ final class SettingTable {
             sata[n]                     options:file     all     disk sorted -> storage in volumes
             scsi[n]                     options:file     all     disk sorted -> storage in volumes
             scsihw                      text             all
-            serial[n]                   options          all     device
+            serial[n]                   options          all     device root-only unless=socket
             shares                      text             all
             smbios[n]                   options          tab
             smp                         text             tab
@@ -117,7 +120,7 @@ final class SettingTable {
             tablet                      boolean          all
             tdf                         boolean          tab
             tpmstate[n]                 options:file     all     disk -> storage in volumes
-            usb[n]                      options:host     all     device -> mapping in option:mapping
+            usb[n]                      options:host     all     device root-only unless=mapping,spice -> mapping in option:mapping
             vcpus                       text             all
             vga                         options:type     all
             virtio[n]                   options:file     all     disk sorted -> storage in volumes
@@ -131,7 +134,7 @@ final class SettingTable {
             cmode                       text             all
             console                     boolean          all
             debug                       boolean          tab
-            dev[n]                      options:path     all     device
+            dev[n]                      options:path     all     device root-only
             entrypoint                  text             tab
             features                    options          all
             hostname                    text             all     free-text
@@ -186,15 +189,15 @@ final class SettingTable {
             wakeonlan                   text             tab
 
             [user token group pool]
-            comment                     text             tab     free-text
+            comment                     text             tab     free-text escaped
 
             [user]
             email                       text             tab
             enable                      boolean          all     availability
             expire                      text             all     availability
-            firstname                   text             tab     free-text
+            firstname                   text             tab     free-text escaped
             keys                        text             shell   mask=keys
-            lastname                    text             tab     free-text
+            lastname                    text             tab     free-text escaped
 
             [token]
             expire                      text             all     availability
@@ -556,6 +559,12 @@ final class SettingTable {
             pre-enrolled-keys quota replicate require-expiry require-privilege-separation ro rombar
             scsiblock shared snapshot ssd unique usb3 x-vga
             """;
+
+    /** The options that describe the content of a volume: enrolled certificates, and its size. */
+    static final String MEASURED_OPTIONS = "ms-cert size";
+
+    /** Options that count as one with another: a gateway only fits its address. */
+    static final Map<String, String> COUPLED_OPTIONS = Map.of("gw", "ip", "gw6", "ip6");
 
     private SettingTable() {}
 }

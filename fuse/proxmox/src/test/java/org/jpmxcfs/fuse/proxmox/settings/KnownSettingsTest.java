@@ -135,6 +135,7 @@ class KnownSettingsTest {
                 "cores number all",
                 "cores text public",
                 "cores text all hot",
+                "cores text all with=sockets",
                 "cores text all -> node else",
                 "cores text all -> node or keep"
             })

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
@@ -13,6 +12,7 @@ import org.jpmxcfs.fuse.proxmox.Field;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -25,8 +25,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * stays as it is, and is reported as an obstacle.
  */
 final class GuestDisks {
-    /** The options that describe the content of a volume: its size, and enrolled certificates. */
-    private static final Set<String> MEASURED = Set.of("size", "ms-cert");
+    private static final List<String> MEASURED = KnownSettings.measuredOptions();
 
     /** The volume with the memory of a snapshot. */
     private static final String SAVED_MEMORY = "vmstate";
