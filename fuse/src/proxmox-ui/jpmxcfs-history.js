@@ -250,18 +250,24 @@
     }
   }
 
-  // Proxmox checks privileges, locks and the digest, as for any edit. For a VM, POST runs a task.
-  async function sendRequests(plan, done) {
-    const url = `${plan.route}/config`;
-    const method = plan.route.includes("/qemu/") ? "POST" : "PUT";
-    for (const [index, parameters] of plan.requests.entries()) {
-      const digest = index === 0 ? plan.digest : (await request("GET", url)).digest;
-      const task = await request(method, url, { ...parameters, digest });
-      if (task) {
-        await awaitTask(task);
+  // Proxmox checks privileges, locks and digests, as for any edit. Returns the index and error of a step that fails.
+  async function sendSteps(steps) {
+    for (const [index, step] of steps.entries()) {
+      try {
+        await send(step.call);
+      } catch (error) {
+        return { index, error };
       }
-      done.push(parameters);
     }
+    return undefined;
+  }
+
+  // The requests for a guest as steps. For a VM, POST runs a task.
+  function stepsOfGuest({ route, digest, requests }) {
+    const target = { method: route.includes("/qemu/") ? "create" : "set", route: `${route}/config`, lists: [] };
+    return requests.map((parameters, index) => ({
+      call: { request: { ...target, parameters: { ...parameters, digest } }, readsDigest: index > 0 },
+    }));
   }
 
   function namesIn(requests) {
@@ -282,12 +288,12 @@
 
   // Returns what the user has to know afterwards. Also a refused request may leave a pending change.
   async function carryOut(plan, askPlan) {
-    const done = [];
-    const failure = await sendRequests(plan, done).catch((error) => error);
+    const failure = await sendSteps(stepsOfGuest(plan));
+    const done = plan.requests.slice(0, failure?.index);
     await pause(RECORDING_MILLIS);
     const remarks = failure
       ? [
-          `The undo has stopped: ${failure.message}`,
+          `The undo has stopped: ${failure.error.message}`,
           `Set back: ${namesIn(done)}. Not set back: ${namesIn(plan.requests.slice(done.length))}.`,
         ]
       : await readBack(askPlan);
@@ -317,14 +323,19 @@
     return rules[0]?.digest;
   }
 
-  async function send({ request: { method, route, parameters, lists }, editsRules, rules }) {
+  async function send({ request: { method, route, parameters, lists }, editsRules, rules, readsDigest }) {
     const verb = METHODS[method.toLowerCase()];
     const url = route.split("/").map(encodeURIComponent).join("/");
     const params = { ...parameters, ...Object.fromEntries(lists.map((name) => [name, parameters[name].split("\n")])) };
     const digest = editsRules && (await digestOfRules(url.replace(/\/[^/]+$/, verb === "POST" ? "$&" : ""), rules));
-    Object.assign(params, digest && { digest });
+    Object.assign(params, digest && { digest }, readsDigest && { digest: (await request("GET", url)).digest });
     // Proxmox refuses a DELETE that has a body.
-    return verb === "DELETE" ? request(verb, `${url}?${new URLSearchParams(params)}`) : request(verb, url, params);
+    const answer = await (verb === "DELETE"
+      ? request(verb, `${url}?${new URLSearchParams(params)}`)
+      : request(verb, url, params));
+    if (typeof answer === "string" && answer.startsWith("UPID:")) {
+      await awaitTask(answer);
+    }
   }
 
   // Newest first. Returns the steps that remain, and why.
@@ -345,7 +356,7 @@
   }
 
   // Says what is in effect after a step has failed.
-  async function giveUp(plan, index, error, isAsPlanned) {
+  async function giveUp(plan, { index, error }, askPlan) {
     const done = plan.steps.slice(0, index);
     const isRefused = error.status >= 400 && error.status < NO_ANSWER;
     const state = isRefused
@@ -353,7 +364,7 @@
       : ["That step may have been carried out.", ...done.map((step) => `In effect: ${step.text}`)];
     await pause(RECORDING_MILLIS);
     if (!state.length) {
-      const isSame = await isAsPlanned().catch(() => false);
+      const isSame = isEqual((await askPlan().catch(() => ({}))).objects, plan.objects);
       state.push(done.length ? "Its earlier steps were set back." : "Nothing else was sent.");
       state.push(isSame ? "All is as it was before the undo." : "The history shows the present state.");
     }
@@ -361,25 +372,21 @@
     return [stop, ...state, `Root can undo the change with: ${plan.command}`];
   }
 
-  // Most of these routes take no digest, so the plan is compared with a new one first.
+  // Some of these routes take no digest, so the plan is compared with a new one first.
   async function carryOutWhole(plan, askPlan) {
-    const isAsPlanned = async () => isEqual((await askPlan()).steps, plan.steps);
-    if (!(await isAsPlanned())) {
+    if (!isEqual((await askPlan()).steps, plan.steps)) {
       return ["Something was changed since the preview, so nothing was sent. Open the preview again."];
     }
-    for (const [index, step] of plan.steps.entries()) {
-      try {
-        await send(step.call);
-      } catch (error) {
-        return giveUp(plan, index, error, isAsPlanned);
-      }
+    const failure = await sendSteps(plan.steps);
+    if (failure) {
+      return giveUp(plan, failure, askPlan);
     }
     await pause(RECORDING_MILLIS);
     const rest = await askPlan().catch((error) => ({ steps: [], error }));
     if (rest.steps.length) {
       return ["Proxmox has accepted the undo, but has not done this:", ...rest.steps.map((step) => step.text)];
     }
-    return rest.undone ? [] : [`The undo was sent, but not checked: ${rest.error?.message ?? "see its rows"}`];
+    return rest.undone ? [] : [`The undo was sent, but not checked: ${rest.error?.message ?? rest.reason ?? "see its rows"}`];
   }
 
   function tell(title, remarks) {
