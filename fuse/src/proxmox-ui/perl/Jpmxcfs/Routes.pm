@@ -88,6 +88,8 @@ sub source_node {
     my ($here, $is_here, @nodes) = (PVE::INotify::nodename(), !!Jpmxcfs::Daemon::is_here(), recording_nodes());
     my $is_older = (any { $_ eq $here } @nodes) && !PVE::Cluster::get_node_kv($Jpmxcfs::Daemon::PERIODS_KEY)->{$here};
     return 'localhost' if $is_here && ($is_older || is_forwarded());
+    # The source of the last page lacks this version, even if it has not announced its gap yet.
+    @nodes = grep { $_ ne ($parameters->{source} // '') } @nodes if $version >= 0;
     $version = $VERSION_MARK if $version < 0;
     my $period = first { $_->{after} < $version && $version <= $_->{last} } periods_of(@nodes);
     return $period ? $period->{node} : $is_here ? 'localhost' : $nodes[0] // 'localhost';

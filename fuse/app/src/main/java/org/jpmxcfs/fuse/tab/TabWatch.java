@@ -15,13 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a script of the tab's package each minute, if that is installed. The script tells the other
- * nodes which periods this one covers, and fails if Proxmox no longer shows the tab.
+ * Runs a script of the tab's package each minute, and when this node's periods change. The script
+ * tells the other nodes which periods those are, and fails if Proxmox no longer shows the tab.
  */
 public final class TabWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TabWatch.class);
     private static final Duration RUN_EVERY = Duration.ofMinutes(1);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+    private static final Duration START_AFTER = Duration.ofSeconds(10);
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     private static final long RUN_SECONDS_MAX = 20;
 
     /** Keeps the status entry small. */
@@ -42,6 +43,9 @@ public final class TabWatch implements AutoCloseable {
                     this::look,
                     (reason, cause) -> LOG.warn("the History tab does not work: {}", reason));
 
+    private String lastAnnounced = ""; // of the task's thread, as is the time
+    private long lastRunNanos;
+
     public TabWatch(Path script, Periods periods) {
         this.periods = periods;
         this.script = script;
@@ -49,7 +53,7 @@ public final class TabWatch implements AutoCloseable {
 
     /** The first look comes a little later, when Proxmox's tools can connect. */
     public void start() {
-        task.startAfter(LOOK_EVERY.toNanos());
+        task.startAfter(START_AFTER.toNanos());
     }
 
     /** What {@code health} says; empty if the tab works or is not installed. Any thread. */
@@ -74,6 +78,10 @@ public final class TabWatch implements AutoCloseable {
                         .skip(Math.max(0, all.size() - PERIODS_MAX))
                         .map(one -> one.after() + "-" + one.last() + "@" + one.endMillis())
                         .collect(Collectors.joining(" ", "covers ", ""));
+        if (announced.equals(lastAnnounced)
+                && System.nanoTime() - lastRunNanos < RUN_EVERY.toNanos()) {
+            return LOOK_EVERY.toNanos();
+        }
         ProgramRun run =
                 ProgramRun.of(List.of("perl", script.toString(), announced), RUN_SECONDS_MAX);
         if (run.status() != 0) {
@@ -81,7 +89,9 @@ public final class TabWatch implements AutoCloseable {
             throw new UserException(
                     run.text().lines().reduce(script + " has failed", (first, last) -> last));
         }
-        return RUN_EVERY.toNanos();
+        lastAnnounced = announced;
+        lastRunNanos = System.nanoTime();
+        return LOOK_EVERY.toNanos();
     }
 
     @Override

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.fuse.history.view.Coverage.Period;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.util.Polling;
@@ -119,6 +120,7 @@ class TabPerlTest {
         "of_node1=30-OPEN of_node3=10-OPEN, node1",
         "of_node1=30-OPEN of_node2=10-OPEN before=7 source=node1, node1",
         "of_node1=20-OPEN of_node2=5-20@1+40-OPEN before=4503599627370516 source=node1, node2",
+        "of_node1=10-OPEN of_node2=5-OPEN before=4503599627370516 source=node2, node1",
         "of_node1=20-OPEN of_node2=5-19@1+40-OPEN before=4503599627370516, localhost",
         "of_node1=30-OPEN of_node2=10-OPEN client=::ffff:2, localhost",
         "of_node2=10-OPEN, localhost"
@@ -349,6 +351,23 @@ class TabPerlTest {
             assertEquals(
                     "announced jpmxcfs-history\n", CommandRun.of("perl", script.toString()).err());
         }
+    }
+
+    @Test
+    void shouldAnnounceAtTheNextLookOnlyIfThePeriodsHaveChanged() throws IOException {
+        Path script = directory.resolve("watch.pl");
+        Path log = directory.resolve("announced");
+        Files.writeString(
+                script, "open(my $log, '>>', '%s'); print $log qq($ARGV[0]\\n);".formatted(log));
+        List<Period> periods = new ArrayList<>(List.of(new Period(0, 9, 0)));
+        try (TabWatch watch = new TabWatch(script, () -> periods)) {
+            watch.attempt();
+            watch.attempt();
+            periods.add(new Period(12, 20, 0));
+            watch.attempt();
+        }
+
+        assertEquals(List.of("covers 0-9@0", "covers 0-9@0 12-20@0"), Files.readAllLines(log));
     }
 
     private static Handlers handlersOf(HistoryTab tab) {
