@@ -43,6 +43,11 @@ abstract class BlockForm implements FileForm {
         return false;
     }
 
+    /** Whether Proxmox must read one block before another; by default a new one comes last. */
+    boolean isBefore(ObjectKey key, ObjectKey other) {
+        return false;
+    }
+
     @Override
     public ParsedLines read(List<String> lines) {
         ParsedLines parsed = new ParsedLines();
@@ -201,10 +206,29 @@ abstract class BlockForm implements FileForm {
         if (headless().equals(Optional.of(object.key()))) {
             return;
         }
-        if (!lines.isEmpty() && !lines.get(lines.size() - 1).isBlank()) {
-            lines.add("");
+        int place = placeOf(lines, object.key());
+        if (place < lines.size()) {
+            lines.add(place, "");
         }
-        lines.add(writeHeader(object));
+        lines.add(place, writeHeader(object));
+        if (place > 0 && !lines.get(place - 1).isBlank()) {
+            lines.add(place, "");
+        }
+    }
+
+    /** Above the first block that must follow a new one, and above the comments on that block. */
+    private int placeOf(List<String> lines, ObjectKey key) {
+        for (int i = 0; i < lines.size(); i++) {
+            if (!lines.get(i).isBlank()
+                    && readHeader(lines.get(i)).filter(it -> isBefore(key, it.key())).isPresent()) {
+                int place = i;
+                while (place > 0 && lines.get(place - 1).strip().startsWith("#")) {
+                    place--;
+                }
+                return place;
+            }
+        }
+        return lines.size();
     }
 
     @Override

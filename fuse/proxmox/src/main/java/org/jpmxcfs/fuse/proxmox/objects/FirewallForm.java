@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.proxmox.objects;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,10 @@ final class FirewallForm extends BlockForm {
     static final String MEMBERS = "members";
     static final String LINES = "lines";
     static final String COMMENT = "comment";
+
+    /** The sections that Proxmox writes first. Security groups follow. */
+    private static final List<String> ORDER =
+            List.of(FirewallLine.OPTIONS, FirewallLine.ALIASES, FirewallLine.IPSET, RULES);
 
     private final ObjectKey firewall;
 
@@ -53,6 +58,17 @@ final class FirewallForm extends BlockForm {
                         : section.replaceFirst("^ipset ", "IPSET ");
         return Names.ofText("[" + header + "]")
                 + object.setting(COMMENT).map(text -> " # " + Names.ofText(text)).orElse("");
+    }
+
+    /** Proxmox reads from the top, and skips a line that names an alias or IP set below it. */
+    @Override
+    boolean isBefore(ObjectKey key, ObjectKey other) {
+        return rank(key) < rank(other);
+    }
+
+    private static int rank(ObjectKey key) {
+        int rank = ORDER.indexOf(key.section().split(" ", 2)[0]);
+        return rank < 0 ? ORDER.size() : rank;
     }
 
     @Override
