@@ -62,23 +62,25 @@ public record UndoDialogue(
         requireWhole(report);
     }
 
-    /**
-     * Returns the plan with the dependent changes if a person will confirm it; otherwise refuses.
-     */
+    /** Returns the plan that a refusal offers if a person will confirm it; otherwise refuses. */
     public UndoPlan offer(RefusedException refused, boolean willAsk) throws RefusedException {
         if (isJson) {
             out.println(StatusJson.tree(UndoReport.of(refused)));
         }
         if (!(refused instanceof DependentChangesException dependent)
-                || dependent.cascade().isEmpty()
+                || dependent.offer().isEmpty()
                 || !willAsk
                 || isDry
                 || isJson) {
             throw refused;
         }
         out.println("Note: " + refused.reason());
-        out.println("These changes can be undone together:");
-        return dependent.cascade().get();
+        UndoPlan plan = dependent.offer().get();
+        out.println(
+                plan.changes().size() > 1
+                        ? "These changes can be undone together:"
+                        : "It can be undone alone:");
+        return plan;
     }
 
     /** All commands for a guest are for one node, so only their order on that node matters. */

@@ -9,7 +9,8 @@ import java.util.function.Function;
  * text.
  *
  * @param reassignment the one event that spans two files; a part of the change keeps it
- * @param cleanups what Proxmox dropped by itself; a part keeps them, too
+ * @param cleanups what Proxmox dropped by itself, unless another program made the change; a part
+ *     keeps them, too
  */
 public record Change(
         ChangeHead head,

@@ -99,9 +99,10 @@ final class ChangeEvents {
                 });
     }
 
-    /** A narrowed change may lack some of the settings. */
+    /** A narrowed change may lack some of the settings. Only Proxmox is said to clean up. */
     private List<Event.CleanedUp> cleanupsIn(ObjectChange edit) {
         return change.cleanups().stream()
+                .filter(cleanup -> change.head().madeBy() == ChangeOrigin.PROXMOX)
                 .filter(cleanup -> cleanup.dropped().key().equals(edit.key()))
                 .filter(
                         cleanup ->

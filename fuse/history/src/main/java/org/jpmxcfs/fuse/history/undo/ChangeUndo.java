@@ -33,7 +33,6 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
-import org.jpmxcfs.materializer.views.GuestPath;
 
 /** Takes back one change in a draft, as a whole or not at all, by the {@link UndoTable}. */
 final class ChangeUndo {
@@ -85,6 +84,7 @@ final class ChangeUndo {
     private final Context context;
     private final Change change;
     private final Optional<String> named;
+    private final boolean isSingle;
     private final List<Entry> entries = new ArrayList<>();
     private final Set<ChangedFile> states = new HashSet<>();
 
@@ -99,7 +99,8 @@ final class ChangeUndo {
         this.context = context;
         this.change = change;
         this.named = named;
-        // To choose a change of nothing but unknown files is to name them.
+        this.isSingle = isSingle;
+        // If all files are unknown, treat them as explicitly named.
         boolean namesUnknown =
                 isSingle
                         && change.files().stream()
@@ -177,7 +178,8 @@ final class ChangeUndo {
                 }
             }
         }
-        new Dependence(context, change, takenBack, draft).check(before);
+        new DroppedEntries(context, change.head(), takenBack).restoreIn(draft, before);
+        new Dependence(context, change, takenBack, draft).check(before, forcedCommand());
         entries.stream()
                 .filter(entry -> entry.is(Treatment.PARTLY_REVERSED))
                 .forEach(entry -> draft.note(entry.verdict.text()));
@@ -186,6 +188,13 @@ final class ChangeUndo {
             throw new RefusedException(String.join("; ", notes), "");
         }
         return draft;
+    }
+
+    /** The command that forces the undo of this change alone, in quotes. */
+    String forcedCommand() {
+        return new UndoOptions(true)
+                .withSettings(isSingle ? context.options.settings() : List.of())
+                .commandFor(change.head(), named);
     }
 
     private void check(Entry entry, Draft draft) throws IOException {
@@ -199,17 +208,14 @@ final class ChangeUndo {
             return false;
         }
         for (ChangedFile file : change.files()) {
-            Optional<String> path =
-                    Optional.ofNullable(GuestPath.parse(file.path()))
-                            .flatMap(guest -> draft.guest(guest.id()))
-                            .map(GuestPath::toString);
-            if (path.isPresent()
+            String path = draft.locate(file.path());
+            if (file.isOfGuest()
                     && GuestReversal.isUndoPending(
                             new Versions(
-                                    path.get(),
+                                    path,
                                     context.versions.before(file),
                                     context.versions.after(file),
-                                    draft.content(path.get())))) {
+                                    draft.content(path)))) {
                 return true;
             }
         }
@@ -317,9 +323,7 @@ final class ChangeUndo {
     private static List<InEffect> inEffect(
             Draft draft, ChangedFile file, ObjectKey key, List<SettingChange> settings)
             throws IOException {
-        Optional<GuestPath> guest =
-                file.isOfGuest() ? draft.guest(key.guest().orElseThrow()) : Optional.empty();
-        String path = guest.map(GuestPath::toString).orElse(file.path());
+        String path = draft.locate(file.path());
         Optional<ObjectFile> present = ObjectFile.read(path, draft.content(path));
         Optional<ConfigObject> object = present.flatMap(read -> read.find(key));
         List<InEffect> values = new ArrayList<>();
@@ -332,7 +336,7 @@ final class ChangeUndo {
                     && object.isPresent()
                     && object.get().setting(setting.name()).equals(setting.after())) {
                 boolean isPending =
-                        guest.isPresent()
+                        file.isOfGuest()
                                 && new GuestSettings(key, present.get()).isPending(setting.name());
                 values.add(new InEffect(key, setting.name(), isPending));
             }

@@ -34,6 +34,13 @@ public final class ChosenSettings {
                 .toList();
     }
 
+    static List<String> namesIn(Change change) {
+        return change.files().stream()
+                .flatMap(file -> namesIn(file.objects()).stream())
+                .distinct()
+                .toList();
+    }
+
     /** Without what was created or removed, and without Proxmox's own sections of a guest. */
     private static Stream<ObjectChange> edited(List<ObjectChange> objects) {
         Set<ObjectKey> whole =
@@ -96,11 +103,7 @@ public final class ChosenSettings {
     }
 
     private static void requireChanged(Change change, List<String> chosen) throws RefusedException {
-        List<String> names =
-                change.files().stream()
-                        .flatMap(file -> namesIn(file.objects()).stream())
-                        .distinct()
-                        .toList();
+        List<String> names = namesIn(change);
         if (names.isEmpty()) {
             throw new RefusedException(
                     "it has no setting that can be undone alone", "undo it as a whole");

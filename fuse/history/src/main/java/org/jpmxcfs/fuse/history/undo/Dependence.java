@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -21,30 +21,41 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
+import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
-import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * Finds the later changes that depend on a change through a name. {@link LaterChanges} finds those
  * that wrote the same setting.
  *
  * <p>A later change depends on it if it created or removed an object whose name the undo writes, or
- * if it began to use the name of an object that the undo removes or alters. Only what is known to
- * be harmless is exempt, so a gap in our knowledge costs a question and not a wrong result.
+ * if it began to use the name of an object that the undo removes, or may take from its users. The
+ * later users of an object that gets any other setting back are only named in a note.
  */
 final class Dependence {
     /** The most dependents that are searched for, and taken back with a change. */
     static final int DEPENDENTS_MAX = 100;
 
+    private static final int USERS_NAMED_MAX = 3;
+
+    /** What an undo risks if it is forced, the worst first. */
+    enum Risk {
+        /** Rights, secrets or what belongs to a guest would go to a successor. Never forced. */
+        SUCCESSOR_INHERITS,
+        /** A name would mean nothing, or another object. */
+        BROKEN_REFERENCE,
+        /** The object stays, with a setting that its later users may not work with. */
+        ALTERED_OBJECT
+    }
+
     /**
      * A reason not to undo.
      *
      * @param by the later changes, oldest first
-     * @param mayBeForced false if rights, secrets or what belongs to a guest would go to another
      */
-    private record Obstacle(String text, List<ChangeHead> by, boolean mayBeForced) {
+    private record Obstacle(String text, List<ChangeHead> by, Risk risk) {
         ChangeHead newest() {
             return by.get(by.size() - 1);
         }
@@ -70,8 +81,12 @@ final class Dependence {
         this.draft = draft;
     }
 
-    /** Refuses the edits since an earlier draft if they have dependents; if forced, lists them. */
-    void check(Draft before) throws IOException {
+    /**
+     * Refuses the edits since an earlier draft if they have dependents; if forced, lists them.
+     *
+     * @param forced the command that forces the undo
+     */
+    void check(Draft before, String forced) throws IOException {
         Map<String, List<ObjectChange>> edits = draft.editsSince(before);
         List<ObjectChange> named =
                 NameUse.ofNamedObjects(edits.values().stream().flatMap(List::stream).toList());
@@ -87,9 +102,8 @@ final class Dependence {
         }
         for (ObjectChange edit : named) {
             checkUsers(edit);
-            checkLostPermissions(edit);
         }
-        conclude();
+        conclude(forced);
     }
 
     /** What the change created or removed must not have been removed or created again. */
@@ -115,7 +129,7 @@ final class Dependence {
         }
     }
 
-    /** A name that comes back must mean what it did. One that goes must not mean a successor. */
+    /** Refuses a restored or removed reference that now names a different object. */
     private void checkNames(ObjectChange edit, boolean isRight) throws IOException {
         for (NameUse use : NameUse.in(edit)) {
             for (List<LifeEvent> events : livesOf(use.name()).values()) {
@@ -127,7 +141,7 @@ final class Dependence {
         }
     }
 
-    private void addLife(List<LifeEvent> events, String place, boolean isPersonal) {
+    private void addLife(List<LifeEvent> events, String place, boolean transfersRights) {
         if (events.isEmpty() || broughtBack.contains(events.get(0).object())) {
             return;
         }
@@ -141,7 +155,9 @@ final class Dependence {
                 new Obstacle(
                         "%s%s %s".formatted(place, object, what),
                         events.stream().map(LifeEvent::by).toList(),
-                        !isPersonal || !isReplaced(events)));
+                        transfersRights && isReplaced(events)
+                                ? Risk.SUCCESSOR_INHERITS
+                                : Risk.BROKEN_REFERENCE));
     }
 
     private static boolean isReplaced(List<LifeEvent> events) {
@@ -156,73 +172,89 @@ final class Dependence {
         return context.names().livesAfter(change.head(), name, takenBack);
     }
 
-    /** Adds the later users of an object that the undo removes or alters. */
+    /** Refuses or notes the later users of an object that the undo removes or alters. */
     private void checkUsers(ObjectChange edit) throws IOException {
         ObjectKey object = edit.key();
         boolean isRemoved = edit.effect() == Effect.REMOVED && !object.isBuiltIn();
-        if (!isRemoved && !mayMatterToUsers(edit)) {
+        List<SettingChange> altered = alteredSettings(edit);
+        if (!isRemoved && altered.isEmpty()) {
             return;
         }
-        Set<NameUse> seen = new HashSet<>();
-        for (String name : NameUse.namesOf(object)) {
-            List<Usage> usages = context.names().usagesAfter(change.head(), name, takenBack);
-            for (int i = usages.size() - 1; i >= 0 && obstacles.size() <= DEPENDENTS_MAX; i--) {
-                Usage usage = usages.get(i);
-                // Permissions and memberships only need their objects to exist.
-                if ((isRemoved || !usage.path().equals(UserFile.PATH))
-                        && usage.use().isAdded()
-                        && usage.use().mayMean(object)
-                        && seen.add(usage.use())
-                        && isStanding(usage)) {
-                    String text = "%s uses %s".formatted(usage.use().user(), object);
-                    obstacles.add(new Obstacle(text, List.of(usage.by()), true));
-                }
+        List<Usage> usages = laterUsages(object, isRemoved);
+        if (isRemoved || altered.stream().anyMatch(it -> mayTakeAway(object, it))) {
+            Risk risk = isRemoved ? Risk.BROKEN_REFERENCE : Risk.ALTERED_OBJECT;
+            for (Usage usage : usages) {
+                String text = "%s uses %s".formatted(usage.use().user(), object);
+                obstacles.add(new Obstacle(text, List.of(usage.by()), risk));
             }
-        }
-    }
-
-    /** Any save of user.cfg drops the permissions that still name a removed role. */
-    private void checkLostPermissions(ObjectChange edit) throws IOException {
-        if (edit.effect() != Effect.ADDED || edit.key().kind() != ObjectKind.ROLE) {
-            return;
-        }
-        for (Usage usage :
-                context.names().usagesAfter(change.head(), edit.key().name(), takenBack)) {
-            if (!usage.use().isAdded() && usage.use().mayMean(edit.key()) && !isStanding(usage)) {
-                String text = "%s has lost %s".formatted(usage.use().user(), edit.key());
-                obstacles.add(new Obstacle(text, List.of(usage.by()), true));
-            }
+        } else if (!usages.isEmpty()) {
+            noteUsers(object, usages);
         }
     }
 
     /** Others refer to a guest as a whole. Lists merge by item, and {@code check} judges them. */
-    private static boolean mayMatterToUsers(ObjectChange edit) {
-        return edit.effect() == Effect.CHANGED
-                && !edit.key().kind().isGuest()
-                && edit.settings().stream()
-                        .anyMatch(
-                                it ->
-                                        !KnownSettings.of(edit.key().kind(), it.name())
-                                                        .is(Trait.FREE_TEXT)
-                                                && !it.form().hasItems());
+    private static List<SettingChange> alteredSettings(ObjectChange edit) {
+        ObjectKind kind = edit.key().kind();
+        return edit.settings().stream()
+                .filter(it -> edit.effect() == Effect.CHANGED && !kind.isGuest())
+                .filter(it -> !it.form().hasItems())
+                .filter(it -> !KnownSettings.of(kind, it.name()).is(Trait.FREE_TEXT))
+                .toList();
     }
 
-    private boolean isStanding(Usage usage) throws IOException {
-        String path =
-                Optional.ofNullable(GuestPath.parse(usage.path()))
-                        .flatMap(guest -> draft.guest(guest.id()))
-                        .map(GuestPath::toString)
-                        .orElse(usage.path());
+    /** The rules that name an alias mean whatever address it has, so they never lose it. */
+    private static boolean mayTakeAway(ObjectKey object, SettingChange setting) {
+        return !object.kind().isFirewall()
+                && KnownSettings.find(object.kind(), setting.name())
+                        .map(row -> row.is(Trait.PLACE) || row.is(Trait.AVAILABILITY))
+                        .orElse(true);
+    }
+
+    /** The uses that began after the change and still exist, newest first. */
+    private List<Usage> laterUsages(ObjectKey object, boolean isRemoved) throws IOException {
+        List<Usage> found = new ArrayList<>();
+        Set<NameUse> seen = new HashSet<>();
+        for (String name : NameUse.namesOf(object)) {
+            List<Usage> usages = context.names().usagesAfter(change.head(), name, takenBack);
+            for (int i = usages.size() - 1; i >= 0 && found.size() <= DEPENDENTS_MAX; i--) {
+                Usage usage = usages.get(i);
+                // Permissions and memberships only need their objects to exist.
+                if ((isRemoved || !usage.path().equals(UserFile.PATH))
+                        && usage.use().mayMean(object)
+                        && seen.add(usage.use())
+                        && isStillPresent(usage)) {
+                    found.add(usage);
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean isStillPresent(Usage usage) throws IOException {
+        String path = draft.locate(usage.path());
         return ObjectFile.read(path, draft.content(path)).filter(usage.use()::isIn).isPresent();
     }
 
-    private void conclude() throws DependentChangesException {
+    private void noteUsers(ObjectKey object, List<Usage> usages) {
+        List<String> users =
+                usages.stream().map(usage -> usage.use().user().toString()).distinct().toList();
+        String named = users.stream().limit(USERS_NAMED_MAX).collect(Collectors.joining(", "));
+        draft.note(
+                Printable.line(
+                        "%s has been used since by %s%s; its earlier settings apply there too"
+                                .formatted(
+                                        object,
+                                        named,
+                                        users.size() > USERS_NAMED_MAX ? " and others" : "")));
+    }
+
+    private void conclude(String forced) throws DependentChangesException {
         // A cascade takes the dependents back, so it forces only what remains.
         boolean isForced = context.options().isForced() && !context.options().cascades();
         List<Obstacle> blocking =
                 obstacles.stream()
-                        .filter(it -> !it.mayBeForced || !isForced)
-                        .sorted(Comparator.comparing(Obstacle::mayBeForced))
+                        .filter(it -> it.risk == Risk.SUCCESSOR_INHERITS || !isForced)
+                        .sorted(Comparator.comparing(Obstacle::risk))
                         .toList();
         if (blocking.isEmpty()) {
             obstacles.stream()
@@ -234,12 +266,13 @@ final class Dependence {
         Obstacle first = blocking.get(0);
         List<ChangeHead> dependents = new ArrayList<>(List.of(first.newest()));
         blocking.forEach(obstacle -> dependents.addAll(obstacle.by));
-        throw DependentChangesException.of(
+        throw new DependentChangesException(
                 Printable.line(first.text),
-                first.mayBeForced
-                        ? "--force undoes it all the same"
-                        : "make the change in Proxmox if that one is meant",
+                first.risk == Risk.SUCCESSOR_INHERITS
+                        ? "make the change in Proxmox if that one is meant"
+                        : forced + " undoes it alone",
                 dependents,
+                first.risk == Risk.ALTERED_OBJECT,
                 context.options().authors());
     }
 }

@@ -11,28 +11,43 @@ public final class DependentChangesException extends RefusedException {
     private static final long serialVersionUID = 1L;
 
     private final transient List<ChangeHead> dependents;
-    private final transient Optional<UndoPlan> cascade;
+    private final boolean onlyUseObject;
+    private final transient Optional<UndoPlan> offer;
 
+    /**
+     * Says what the first of the dependents has done, and who made it.
+     *
+     * @param onlyUseObject whether they only use an object that stays
+     */
     DependentChangesException(
-            String reason, String remedy, List<ChangeHead> dependents, Optional<UndoPlan> cascade) {
-        super(reason, remedy);
-        this.dependents = List.copyOf(dependents);
-        this.cascade = cascade;
-    }
-
-    /** Says what the first of the dependents has done, and who made it. */
-    static DependentChangesException of(
             String what,
             String remedy,
             List<ChangeHead> dependents,
+            boolean onlyUseObject,
             Function<ChangeHead, String> authors) {
-        ChangeHead by = dependents.get(0);
+        super(withAuthor(what, dependents.get(0), authors), remedy);
+        this.dependents = List.copyOf(dependents);
+        this.onlyUseObject = onlyUseObject;
+        this.offer = Optional.empty();
+    }
+
+    /** A refusal with all dependents, and with the plan to offer in its place. */
+    DependentChangesException(
+            String reason, String remedy, List<ChangeHead> dependents, Optional<UndoPlan> offer) {
+        super(reason, remedy);
+        this.dependents = List.copyOf(dependents);
+        this.onlyUseObject = false;
+        this.offer = offer;
+    }
+
+    private static String withAuthor(
+            String what, ChangeHead by, Function<ChangeHead, String> authors) {
         String user = by.by().isKnown() ? authors.apply(by) : by.node();
-        return new DependentChangesException(
-                "%s, by %s in change %s".formatted(what, user, by.label()),
-                remedy,
-                dependents,
-                Optional.empty());
+        return "%s, by %s in change %s".formatted(what, user, by.label());
+    }
+
+    boolean onlyUseObject() {
+        return onlyUseObject;
     }
 
     /** The later changes, newest first. */
@@ -40,8 +55,8 @@ public final class DependentChangesException extends RefusedException {
         return dependents;
     }
 
-    /** The plan that takes them back together with the change; empty if that is refused too. */
-    public Optional<UndoPlan> cascade() {
-        return cascade;
+    /** The smallest plan that undoes the change and breaks no reference, if there is one. */
+    public Optional<UndoPlan> offer() {
+        return offer;
     }
 }

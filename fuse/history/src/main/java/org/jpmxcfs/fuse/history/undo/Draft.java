@@ -144,6 +144,14 @@ final class Draft {
                 .or(() -> guests.holder(id).filter(this::exists));
     }
 
+    /** Where a file is in this draft: a guest may have moved to another node. */
+    String locate(String path) {
+        return Optional.ofNullable(GuestPath.parse(path))
+                .flatMap(guest -> guest(guest.id()))
+                .map(GuestPath::toString)
+                .orElse(path);
+    }
+
     /** Notes which of the guests that have had an id is configured in this draft. */
     void bringBack(long id, long life) {
         broughtBack.put(id, life);

@@ -37,6 +37,8 @@ record FileUndo(
         HistoryView view,
         Function<ChangeHead, String> authors) {
 
+    private static final String IN_PROXMOX = "set it back in Proxmox if that is wanted";
+
     /**
      * Puts the file into the draft.
      *
@@ -77,7 +79,10 @@ record FileUndo(
         } catch (ConflictException conflict) {
             List<ChangeHead> since = later.touching(conflict.object(), conflict.setting());
             if (!isUndoneWithOthers(since)) {
-                throw refusal(conflict.getMessage(), since);
+                throw refusal(
+                        conflict.getMessage(),
+                        conflict.object().isEmpty() ? whole() : IN_PROXMOX,
+                        since);
             }
         }
     }
@@ -93,7 +98,7 @@ record FileUndo(
                         Optional.empty(),
                         draft.content(guest.get().toString()));
             } catch (ConflictException conflict) {
-                throw refusal(conflict.getMessage(), List.of());
+                throw refusal(conflict.getMessage(), "", List.of());
             }
         }
     }
@@ -169,6 +174,7 @@ record FileUndo(
         } else if (present.isEmpty()) {
             throw refusal(
                     Printable.path(file.path()) + " no longer exists",
+                    whole(),
                     later.touching(Optional.empty(), Optional.empty()));
         }
         Optional<byte[]> content =
@@ -176,7 +182,7 @@ record FileUndo(
                         ? present
                         : FileReversal.of(new Versions(source, before, after, present)).content();
         if (atSource.isPresent() && !Versions.isSame(atSource, content)) {
-            throw refusal(Printable.path(source) + " exists again", List.of());
+            throw refusal(Printable.path(source) + " exists again", whole(), List.of());
         }
         draft.put(source, content);
         draft.put(file.path(), Optional.empty());
@@ -232,7 +238,9 @@ record FileUndo(
                 return;
             }
             throw refusal(
-                    "%s of %s was set again".formatted(found.setting(), found.key()), found.by());
+                    "%s of %s was set again".formatted(found.setting(), found.key()),
+                    IN_PROXMOX,
+                    found.by());
         }
         draft.put(path, reversal.content());
         reversal.notes().forEach(draft::note);
@@ -251,17 +259,21 @@ record FileUndo(
                         .isPresent();
     }
 
-    private RefusedException refusal(String what, List<ChangeHead> causes) {
-        String whole =
-                "'jpmxcfs restore %s --at=%d' brings back the whole version"
-                        .formatted(
-                                Printable.path(file.pathBefore().orElse(file.path())),
-                                file.indexBefore());
-        String remedy = file.pathBefore().isPresent() ? whole : "";
+    /** The remedy for a file without objects. In any other, it could remove disks or users. */
+    private String whole() {
+        return file.pathBefore()
+                .map(
+                        path ->
+                                "'jpmxcfs restore %s --at=%d' brings back the whole version"
+                                        .formatted(Printable.path(path), file.indexBefore()))
+                .orElse("");
+    }
+
+    private RefusedException refusal(String what, String remedy, List<ChangeHead> causes) {
         List<ChangeHead> newestFirst = new ArrayList<>(causes);
         Collections.reverse(newestFirst);
         return causes.isEmpty()
                 ? new RefusedException(what, remedy)
-                : DependentChangesException.of(what, remedy, newestFirst, authors);
+                : new DependentChangesException(what, remedy, newestFirst, false, authors);
     }
 }

@@ -23,7 +23,6 @@ import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
-import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 
 /**
  * For each name, the later changes that began to use it, and those that created or removed an
@@ -31,7 +30,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  * change once, however many are taken back.
  */
 final class NameIndex {
-    /** A change that added a use of a name to a file, or removed one from a permission. */
+    /** A change that added a use of a name to a file. */
     record Usage(ChangeHead by, String path, NameUse use) {}
 
     /** The beginning or the end of an object's life. */
@@ -140,7 +139,7 @@ final class NameIndex {
                 || removeLast(standing, event, event::mayCancel)) {
             return;
         }
-        // What was gone at the time and has come back is what the name meant last.
+        // Ignore a creation that only restores the earlier object.
         boolean isOlder =
                 event.guest.isPresent()
                         ? view.guests().of(event.guest.get()).firstIndex() <= undone.number()
@@ -182,7 +181,7 @@ final class NameIndex {
         for (ChangedFile file : change.files()) {
             file.objects().stream()
                     .flatMap(edit -> NameUse.in(edit).stream())
-                    .filter(use -> use.isAdded() || use.user().kind() == ObjectKind.PERMISSION)
+                    .filter(NameUse::isAdded)
                     .filter(use -> wanted.contains(use.name()))
                     .map(use -> new Usage(change.head(), file.path(), use))
                     .forEach(usage -> usages.add(usage.use.name(), usage.by, usage));

@@ -154,7 +154,8 @@ final class NewFindings {
         }
     }
 
-    static RefusedException refusal(List<String> findings) {
+    /** The refusal of an undo with findings, and with the command that forces it. */
+    static RefusedException refusal(List<String> findings, String forced) {
         List<String> named = findings.subList(0, Math.min(NAMED_MAX, findings.size()));
         int more = findings.size() - named.size();
         return new RefusedException(
@@ -163,7 +164,7 @@ final class NewFindings {
                                 findings.size() == 1 ? "a finding" : "findings",
                                 String.join(" | ", named),
                                 more > 0 ? " | %d more".formatted(more) : ""),
-                "resolve that first, or give 'jpmxcfs undo' the option --force");
+                forced + " undoes it all the same");
     }
 
     private void addRemoval(Draft draft, GuestPath guest, List<String> findings)

@@ -231,11 +231,12 @@ final class SelectionUndo {
         outcomes.subList(count, outcomes.size()).clear();
         some.forEach(change -> takenBack.remove(change.head().number()));
         if (some.size() == 1) {
+            String forced = undoOf(some.get(0)).forcedCommand();
             RefusedException refusal =
                     CertificatePair.splitBy(trial).stream()
                             .findFirst()
                             .map(CertificatePair::refusal)
-                            .orElseGet(() -> NewFindings.refusal(findings));
+                            .orElseGet(() -> NewFindings.refusal(findings, forced));
             outcomes.add(new Outcome(some.get(0), Optional.of(refusal)));
         } else {
             undoAvoiding(some.subList(0, some.size() / 2), draft);

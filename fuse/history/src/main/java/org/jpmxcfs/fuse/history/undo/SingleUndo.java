@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -11,11 +10,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.proxmox.Disk;
+import org.jpmxcfs.fuse.proxmox.objects.NameUse;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
 
@@ -25,6 +28,9 @@ import org.jpmxcfs.materializer.views.GuestPath;
  */
 final class SingleUndo {
     private static final int LISTED_MAX = 10;
+
+    /** A command with its effect in words, and its plan. */
+    private record Way(String text, UndoPlan plan) {}
 
     private final ChangeUndo.Context context;
     private final Change change;
@@ -80,7 +86,8 @@ final class SingleUndo {
         List<ChangeHead> heads = all.stream().map(Change::head).toList();
         List<String> findings = new NewFindings(with.past(), heads).of(draft);
         if (!findings.isEmpty() && !with.options().isForced()) {
-            throw NewFindings.refusal(findings);
+            throw NewFindings.refusal(
+                    findings, with.options().withForce(true).commandFor(change.head(), named));
         }
         return new UndoPlan(heads, List.of(), draft.notes(), findings, files, !part.equals(change));
     }
@@ -133,55 +140,98 @@ final class SingleUndo {
         return dependents.size() > count;
     }
 
-    /** Adds the other dependents to a refusal, and the ways to take them back that would work. */
+    /** Adds all dependents to a refusal, and the ways that would work, the smallest first. */
     private DependentChangesException withOffer(DependentChangesException refused)
             throws IOException {
-        Optional<UndoPlan> cascade;
-        try {
-            cascade = Optional.of(cascade(refused));
-        } catch (RefusedException cascadeRefused) {
-            cascade = Optional.empty();
-        }
-        boolean isOne = dependents.size() <= 1;
-        String reason = refusal("", refused).reason();
-        reason += isOne ? "" : "; the changes %s depend on it".formatted(labels());
-        List<String> remedies = new ArrayList<>();
-        if (cascade.isPresent()) {
-            Change newest = dependents.get(dependents.firstKey());
-            if (canUndoAlone(newest)) {
-                remedies.add(isOne ? "undo that one first" : "begin with " + newest.head().label());
-            }
-            remedies.add(
-                    "'%s' takes back %s".formatted(command(cascade.get()), isOne ? "both" : "all"));
-        } else {
-            reason += isOne ? ", which cannot be undone with it" : ", and cannot be undone with it";
-        }
-        remedies.add(refused.remedy());
-        remedies.removeIf(String::isEmpty);
+        UndoOptions options = context.options();
+        Optional<Way> alone = way(change, named, options.withForce(true), "undoes it alone");
+        Optional<Way> together = together(refused);
+        Optional<Way> first = together.isPresent() ? Optional.empty() : sharedSettingsFirst();
+        String remedy =
+                (refused.onlyUseObject() ? Stream.of(alone) : Stream.of(first, together, alone))
+                        .flatMap(Optional::stream)
+                        .map(Way::text)
+                        .reduce((one, other) -> one + ", or " + other)
+                        .orElse(refused.remedy());
         return new DependentChangesException(
-                reason,
-                String.join(", or ", remedies),
+                refusal("", refused).reason(),
+                remedy,
                 dependents.values().stream().map(Change::head).toList(),
-                cascade);
+                (refused.onlyUseObject() ? alone : together).map(Way::plan));
     }
 
-    private boolean canUndoAlone(Change dependent) throws IOException {
-        UndoOptions whole = context.options().withSettings(List.of());
+    /** The cascade, unless it is refused or would remove a guest, a disk or a user for an edit. */
+    private Optional<Way> together(DependentChangesException refused) throws IOException {
+        UndoPlan plan;
         try {
-            return new SingleUndo(context.with(whole), dependent, Optional.empty())
-                    .attempt()
-                    .findings()
-                    .isEmpty();
-        } catch (RefusedException refused) {
-            return false;
+            plan = cascade(refused);
+        } catch (RefusedException cascadeRefused) {
+            return Optional.empty();
         }
+        if (isEdit(change) && dependents.values().stream().anyMatch(SingleUndo::addsValuables)) {
+            return Optional.empty();
+        }
+        UndoOptions options =
+                context.options().withCascade(true).withForce(!plan.findings().isEmpty());
+        String effect = dependents.size() == 1 ? "both" : "it with " + labels();
+        return Optional.of(
+                new Way(options.commandFor(change.head(), named) + " undoes " + effect, plan));
     }
 
-    private String command(UndoPlan cascade) {
-        StringBuilder command = new StringBuilder("jpmxcfs undo " + change.head().label());
-        named.ifPresent(path -> command.append(' ').append(Printable.path(path)));
-        context.options().settings().forEach(it -> command.append(" --setting=").append(it));
-        return command + (cascade.findings().isEmpty() ? " --cascade" : " --cascade --force");
+    private static boolean isEdit(Change change) {
+        return change.files().stream()
+                .flatMap(file -> NameUse.ofNamedObjects(file.objects()).stream())
+                .allMatch(object -> object.effect() == Effect.CHANGED);
+    }
+
+    /** Whether a change has created a guest or a user, or attached a disk. */
+    private static boolean addsValuables(Change change) {
+        return change.files().stream()
+                .flatMap(file -> file.objects().stream())
+                .filter(object -> !object.key().isSnapshot() && !object.key().isBuiltIn())
+                .anyMatch(
+                        object ->
+                                object.key().kind().isGuest()
+                                        ? object.effect() == Effect.ADDED || attachesDisk(object)
+                                        : object.effect() == Effect.ADDED
+                                                && object.key().kind() == ObjectKind.USER);
+    }
+
+    private static boolean attachesDisk(ObjectChange guest) {
+        return guest.settings().stream()
+                .filter(it -> Disk.of(it.name(), it.before()).isEmpty())
+                .flatMap(it -> Disk.of(it.name(), it.after()).stream())
+                .anyMatch(Disk::isAttached);
+    }
+
+    /** The undo of only those settings of the newest dependent that the change has, too. */
+    private Optional<Way> sharedSettingsFirst() throws IOException {
+        if (dependents.isEmpty()) {
+            return Optional.empty();
+        }
+        Change newest = dependents.get(dependents.firstKey());
+        List<String> chosen = context.options().settings();
+        List<String> shared =
+                ChosenSettings.namesIn(newest).stream()
+                        .filter(
+                                (chosen.isEmpty() ? ChosenSettings.namesIn(change) : chosen)
+                                        ::contains)
+                        .toList();
+        UndoOptions options = context.options().withSettings(shared).withForce(false);
+        return shared.isEmpty()
+                ? Optional.empty()
+                : way(newest, Optional.empty(), options, "takes that back first");
+    }
+
+    /** A command that undoes one change; empty if that is refused. */
+    private Optional<Way> way(Change one, Optional<String> path, UndoOptions options, String effect)
+            throws IOException {
+        try {
+            UndoPlan plan = new SingleUndo(context.with(options), one, path).attempt();
+            return Optional.of(new Way(options.commandFor(one.head(), path) + " " + effect, plan));
+        } catch (RefusedException refused) {
+            return Optional.empty();
+        }
     }
 
     private String labels() {

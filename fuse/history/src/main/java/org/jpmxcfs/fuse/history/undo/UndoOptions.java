@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 
 /**
@@ -27,6 +29,18 @@ public record UndoOptions(
 
     public UndoOptions withSettings(List<String> only) {
         return new UndoOptions(isForced, authors, acceptsPendingUndo, only, cascades);
+    }
+
+    public UndoOptions withForce(boolean isWanted) {
+        return new UndoOptions(isWanted, authors, acceptsPendingUndo, settings, cascades);
+    }
+
+    /** The command that undoes a change with these options, in quotes. */
+    String commandFor(ChangeHead change, Optional<String> path) {
+        StringBuilder command = new StringBuilder("'jpmxcfs undo ").append(change.label());
+        path.ifPresent(named -> command.append(' ').append(Printable.path(named)));
+        settings.forEach(name -> command.append(" --setting=").append(Printable.line(name)));
+        return command + (cascades ? " --cascade" : "") + (isForced ? " --force" : "") + "'";
     }
 
     public UndoOptions withCascade(boolean isWanted) {

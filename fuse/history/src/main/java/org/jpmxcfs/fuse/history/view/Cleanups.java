@@ -33,7 +33,7 @@ final class Cleanups {
     static List<CleanedUp> in(DerivedDatabase database, ChangeHead head, List<ChangedFile> files)
             throws IOException {
         for (ChangedFile file : files) {
-            if (file.path().equals(UserFile.PATH) && head.madeBy() == ChangeOrigin.PROXMOX) {
+            if (file.path().equals(UserFile.PATH) && head.madeBy() != ChangeOrigin.OTHER) {
                 return new Cleanups(database, file).find();
             }
         }

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import static org.jpmxcfs.fuse.history.undo.UndoTest.assertContains;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -76,7 +77,12 @@ class DependenceTest {
         long added = save(GUEST, "cores: 1~" + DISK);
 
         assertContains("vm 103 uses storage nas", bench.refusal(enabled));
-        assertEquals(List.of(added), numbers(refusal(enabled).dependents()));
+        DependentChangesException refused = refusal(enabled);
+        assertEquals(List.of(added), numbers(refused.dependents()));
+        assertEquals(
+                "'jpmxcfs undo %s --force' undoes it alone".formatted(bench.label(enabled)),
+                refused.remedy());
+        assertEquals(List.of(enabled), numbers(refused.offer().orElseThrow().changes()));
 
         save(GUEST, "cores: 1");
         bench.undo(enabled);
@@ -122,17 +128,66 @@ class DependenceTest {
         assertEquals(List.of(again), numbers(refusal(removed).dependents()));
     }
 
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    storage.cfg | nfs: nas~\tcontent images~\tprune-backups keep-daily=30 \
+                        | nfs: nas~\tcontent images~\tprune-backups keep-last=1 | GUEST | scsi0: nas:103/vm-103-disk-0.raw | vm 103
+                    storage.cfg | nfs: nas~\tcontent backup | nfs: nas~\tcontent backup~\tbwlimit default=1 \
+                        | jobs.cfg | vzdump: j~\tall 1~\tstorage nas | job j
+                    sdn/zones.cfg | simple: z~\tmtu 1500 | simple: z~\tmtu 150 | sdn/vnets.cfg | vnet: lan~\tzone z | vnet lan
+                    firewall/cluster.fw | [ALIASES]~ab 192.0.2.1 | [ALIASES]~ab 192.0.2.9 \
+                        | firewall/103.fw | [RULES]~IN DROP -source dc/ab | guest-firewall 103
+                    """)
+    void shouldOnlyNameTheLaterUsersOfAnObjectThatStaysUsable(
+            String path, String before, String after, String laterPath, String later, String user)
+            throws IOException {
+        save(path, before);
+        long edit = save(path, after);
+        save(laterPath, later);
+        Map<String, String> expected = bench.tree();
+        expected.put(path, before.replace('~', '\n') + "\n");
+
+        UndoPlan plan = bench.plan(undo -> undo.of(edit));
+
+        assertContains("has been used since by " + user, plan.notes().toString());
+        assertTrue(bench.carryOut(plan).done());
+        expected.forEach(
+                (file, text) -> assertEquals(text, assertDoesNotThrow(() -> bench.text(file))));
+    }
+
     @Test
-    void shouldNotBringBackARoleWithoutThePermissionThatALaterSaveHasDropped() throws IOException {
-        String permission = "acl:1:/vms:ben@pve:Ops:";
-        save(USERS, BEN + "role:Ops:VM.Audit:~" + permission);
-        long removed = save(USERS, BEN + permission);
-        long saved = save(USERS, BEN + "group:staff:::");
+    void shouldNotOfferToDetachADiskForTheSakeOfAnEdit() throws IOException {
+        save("storage.cfg", NAS);
+        long edit = save(GUEST, "cores: 2");
+        long later = save(GUEST, "cores: 4~" + DISK);
 
-        assertContains("has lost role Ops", bench.refusal(removed));
-        cascade(removed, saved);
+        DependentChangesException refused = refusal(edit);
 
-        assertContains(permission, bench.text(USERS));
+        assertTrue(refused.offer().isEmpty());
+        assertEquals(
+                "'jpmxcfs undo %s --setting=cores' takes that back first"
+                        .formatted(bench.label(later)),
+                refused.remedy());
+        bench.carryOut(
+                bench.plan(
+                        new UndoOptions(false).withSettings(List.of("cores")),
+                        undo -> undo.of(later)));
+        bench.undo(edit);
+        assertEquals("cores: 1\n" + DISK + "\n", bench.text(GUEST));
+    }
+
+    @Test
+    void shouldNotOfferToRemoveAUserForTheSakeOfAnEdit() throws IOException {
+        save(USERS, BEN);
+        long edit = save(USERS, BEN.replace(":1:0:", ":1:5:"));
+        save(USERS, BEN.replace(":1:0:", ":1:9:") + "user:eve@pve:1:0::::::");
+
+        String remedy = refusal(edit).remedy();
+
+        assertFalse(remedy.contains("--cascade") || remedy.contains("restore"), remedy);
     }
 
     @Test
@@ -191,8 +246,8 @@ class DependenceTest {
         save(GUEST, "cores: 2~net0: e1000,bridge=lan");
 
         assertContains(
-                "begin with %s, or 'jpmxcfs undo %s --cascade'"
-                        .formatted(bench.label(card), bench.label(zone)),
+                "'jpmxcfs undo %s --cascade' undoes it with %s, %s"
+                        .formatted(bench.label(zone), bench.label(card), bench.label(vnet)),
                 bench.refusal(zone));
         cascade(zone, card, vnet);
 
@@ -210,9 +265,8 @@ class DependenceTest {
 
         DependentChangesException refused = refusal(created);
 
-        assertTrue(refused.cascade().isEmpty());
-        assertContains("which cannot be undone", refused.reason());
-        assertEquals("", refused.remedy());
+        assertTrue(refused.offer().isEmpty());
+        assertFalse(refused.remedy().contains("jpmxcfs undo"), refused.remedy());
     }
 
     @Test
@@ -241,11 +295,11 @@ class DependenceTest {
                 assertThrows(
                         DependentChangesException.class,
                         () -> bench.plan(options, undo -> undo.of(both)));
-        bench.carryOut(refused.cascade().orElseThrow());
+        bench.carryOut(refused.offer().orElseThrow());
 
         assertEquals(List.of(later), numbers(refused.dependents()));
-        assertContains("undo that one first, or ", refused.remedy());
-        assertContains(" --setting=cores --cascade' takes back both", refused.remedy());
+
+        assertContains(" --setting=cores --cascade' undoes both", refused.remedy());
         assertEquals("cores: 1\nmemory: 512\n", bench.text(GUEST));
     }
 
@@ -256,7 +310,7 @@ class DependenceTest {
         bench.task("anna@pve", "qmdestroy 103", files -> files.delete(GUEST));
         save(GUEST, "name: other");
 
-        assertTrue(refusal(revoked).cascade().isEmpty());
+        assertTrue(refusal(revoked).offer().isEmpty());
         assertContains(
                 "would take the place of vm 103",
                 assertThrows(RefusedException.class, () -> cascading(true, revoked)).reason());
@@ -313,7 +367,7 @@ class DependenceTest {
     private void cascade(long change, Long... dependents) throws IOException {
         DependentChangesException refused = refusal(change);
         assertEquals(List.of(dependents), numbers(refused.dependents()), refused.getMessage());
-        assertTrue(bench.carryOut(refused.cascade().orElseThrow()).done());
+        assertTrue(bench.carryOut(refused.offer().orElseThrow()).done());
     }
 
     private UndoPlan cascading(boolean isForced, long change) throws IOException {

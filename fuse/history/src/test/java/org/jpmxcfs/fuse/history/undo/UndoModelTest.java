@@ -79,10 +79,10 @@ class UndoModelTest {
                 plan = bench.plan(undo -> undo.of(number));
             } catch (DependentChangesException refused) {
                 refusedCount++;
-                if (refused.cascade().isEmpty()) {
+                if (refused.offer().isEmpty()) {
                     continue;
                 }
-                plan = refused.cascade().get();
+                plan = refused.offer().get();
                 cascadeCount++;
             } catch (RefusedException refused) {
                 refusedCount++;

@@ -360,10 +360,15 @@ class UndoTest {
         bench.save(STORAGES, form.formatted("/3", 1, "/2"));
 
         assertContains(
-                "in change " + bench.label(sameSetting) + "; undo that one first, or '",
+                "in change "
+                        + bench.label(sameSetting)
+                        + "; 'jpmxcfs undo "
+                        + bench.label(edit)
+                        + " --cascade' undoes both",
                 bench.refusal(edit));
         assertContains(
-                "in change " + bench.label(sameObject) + "; the changes", bench.refusal(created));
+                "in change " + bench.label(sameObject) + "; 'jpmxcfs undo ",
+                bench.refusal(created));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
@@ -58,6 +59,19 @@ public final class FileReversal {
                 Printable.path(file.path())
                         + ": comments and lines that Proxmox cannot read stay as they are now";
         return new Reversal(result.content(), hasChangedOtherLines ? List.of(note) : List.of());
+    }
+
+    /** The present file without the edit of one object, which was a part of a change. */
+    public static Optional<byte[]> without(ObjectChange edit, Versions file)
+            throws ConflictException {
+        List<ObjectFile> versions =
+                Stream.of(file.before(), file.after(), file.present())
+                        .flatMap(content -> ObjectFile.read(file.path(), content).stream())
+                        .toList();
+        if (versions.size() < 3) {
+            throw new ConflictException(edit.key(), "is in a file that cannot be read");
+        }
+        return reverted(edit, versions.get(0), versions.get(1), versions.get(2)).content();
     }
 
     /** The present file without one change of an object. */

@@ -1,0 +1,115 @@
+package org.jpmxcfs.fuse.history.undo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
+import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
+import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
+import org.jpmxcfs.fuse.history.undo.reversal.Versions;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.objects.NameUse;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+
+/**
+ * Brings back, with an object, the entries of {@code user.cfg} that Proxmox dropped at a later save
+ * only because the object was gone. The rest of that save stays.
+ *
+ * @param removal the change that is undone
+ * @param takenBack the numbers of the later changes that the draft is without
+ */
+record DroppedEntries(ChangeUndo.Context context, ChangeHead removal, Set<Long> takenBack) {
+
+    /** Adds the entries of the objects that a draft has gained since an earlier one. */
+    void restoreIn(Draft draft, Draft before) throws IOException {
+        Set<ObjectKey> returning =
+                draft.editsSince(before).getOrDefault(UserFile.PATH, List.of()).stream()
+                        .filter(edit -> edit.effect() == ObjectChange.Effect.ADDED)
+                        .map(ObjectChange::key)
+                        .collect(Collectors.toCollection(HashSet::new));
+        if (returning.isEmpty()) {
+            return;
+        }
+        for (Change save : laterSaves()) {
+            List<ObjectChange> dropped =
+                    save.cleanups().stream()
+                            .filter(cleanup -> cleanup.cause().equals(removal.name()))
+                            .filter(
+                                    cleanup ->
+                                            cleanup.missing()
+                                                    .filter(returning::contains)
+                                                    .isPresent())
+                            .map(CleanedUp::dropped)
+                            .toList();
+            dropped.forEach(entry -> returning.add(entry.key())); // a user's token has permissions
+            for (ObjectChange entry : dropped) {
+                restore(entry, save, returning, draft);
+            }
+        }
+    }
+
+    private List<Change> laterSaves() throws IOException {
+        List<Change> saves = new ArrayList<>();
+        ChangeFilter since = ChangeFilter.after(removal.number(), UserFile.PATH::equals);
+        context.view()
+                .forEach(
+                        ChangeQuery.includingQuiet(new Subject.OfPath(UserFile.PATH), since),
+                        save -> save.cleanups().isEmpty() || saves.add(save));
+        return saves;
+    }
+
+    private void restore(ObjectChange dropped, Change save, Set<ObjectKey> returning, Draft draft)
+            throws IOException {
+        Optional<ObjectKey> gone = otherObjectGone(dropped, returning);
+        if (gone.isPresent()) {
+            draft.note(
+                    Printable.line(
+                            "%s does not come back, because %s was removed since"
+                                    .formatted(dropped.key(), gone.get())));
+            return;
+        }
+        context.versions().load(List.of(save));
+        for (ChangedFile file : save.files()) {
+            Versions versions =
+                    new Versions(
+                            UserFile.PATH,
+                            context.versions().before(file),
+                            context.versions().after(file),
+                            draft.content(UserFile.PATH));
+            try {
+                draft.put(UserFile.PATH, FileReversal.without(dropped, versions));
+            } catch (ConflictException conflict) {
+                draft.note(Printable.line(conflict.getMessage() + ", and stays as it is"));
+            }
+        }
+    }
+
+    /** Another object that an entry names, such as its guest, and whose life has ended since. */
+    private Optional<ObjectKey> otherObjectGone(ObjectChange dropped, Set<ObjectKey> returning)
+            throws IOException {
+        for (NameUse use : NameUse.in(dropped)) {
+            for (List<NameIndex.LifeEvent> events :
+                    context.names().livesAfter(removal, use.name(), takenBack).values()) {
+                ObjectKey object = events.get(0).object();
+                if (!events.get(0).isCreation()
+                        && use.mayMean(object)
+                        && !returning.contains(object)) {
+                    return Optional.of(object);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}
