@@ -345,7 +345,8 @@ public record HistoryTab(
         }
         for (Action action : plan.files().actions()) {
             GuestPath path = GuestPath.parse(action.path());
-            if (action.guestUpdate().isPresent() && path.id() == guest.path().id()) {
+            if (action.guestUpdate().filter(update -> !update.needsFile()).isPresent()
+                    && path.id() == guest.path().id()) {
                 TabUndo.Parts parts = TabUndo.Parts.of(action.guestUpdate().get(), user);
                 if (asked.announces() && !parts.requests().isEmpty()) {
                     plan.announceFor(

@@ -420,8 +420,7 @@ class NewerProxmoxTest {
             try (OpenPast past = OpenPast.of(node.data())) {
                 Moment moment = Moment.after(numbers.get(position));
                 return after(
-                        RestorationPlan.of(
-                                past, "", moment, target(), true, view().guests(), NONE));
+                        RestorationPlan.of(past, "", moment, target(), true, this::view, NONE));
             }
         }
 

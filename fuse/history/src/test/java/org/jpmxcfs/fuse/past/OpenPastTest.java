@@ -451,7 +451,7 @@ class OpenPastTest {
                     Moment.after(then),
                     RestorationTarget.of(node.files()),
                     isExact,
-                    view.guests(),
+                    () -> view,
                     ProgressListener.NONE);
         }
     }

@@ -90,6 +90,22 @@ public final class ProxmoxApi {
                 .map(status -> !status.path("status").asText().equals("stopped"));
     }
 
+    /** Whether a guest is known to run, and to have been started at or after a time. */
+    public boolean runsSince(GuestPath guest, Instant time) {
+        long ageSeconds = Duration.between(time, Instant.now()).toSeconds();
+        return isRunning(guest).orElse(false)
+                && get(route(guest) + "/status/current")
+                        .filter(status -> status.path("uptime").asLong() <= ageSeconds)
+                        .isPresent();
+    }
+
+    /** Whether the cluster is known to have no node of this name. */
+    public boolean lacksNode(String node) {
+        List<JsonNode> nodes = nodes();
+        return !nodes.isEmpty()
+                && nodes.stream().noneMatch(it -> it.path("name").asText().equals(node));
+    }
+
     /** Whether a storage answers on a node and lacks the volume, or this node lacks the path. */
     public boolean isDestroyed(String node, String volume) {
         if (volume.startsWith("/")) {
@@ -108,18 +124,11 @@ public final class ProxmoxApi {
 
     /** False only if a guest has had no task since a time, and has not restarted by itself. */
     public boolean mayHaveStarted(GuestPath guest, Instant since) {
-        long ageSeconds = Duration.between(since, Instant.now()).toSeconds();
         String tasks = "/nodes/%s/tasks".formatted(guest.node());
         long second = since.getEpochSecond();
-        boolean isStoppedOrOlder =
-                get(route(guest) + "/status/current")
-                        .filter(
-                                it ->
-                                        it.path("status").asText().equals("stopped")
-                                                || it.path("uptime").asLong() > ageSeconds)
-                        .isPresent();
         // The list is rotated, so it must still have a task from before that time.
-        return !isStoppedOrOlder
+        return isRunning(guest).isEmpty()
+                || runsSince(guest, since)
                 || get(tasks, "--source=all", "--vmid=" + guest.id(), "--since=" + second)
                         .filter(it -> it.isArray() && it.isEmpty())
                         .isEmpty()
@@ -143,12 +152,15 @@ public final class ProxmoxApi {
     }
 
     private boolean isLocal(String node) {
-        return get("/cluster/status").stream()
-                .flatMap(status -> status.findParents("local").stream())
+        return nodes().stream()
                 .anyMatch(
                         it ->
                                 it.path("local").asBoolean()
                                         && it.path("name").asText().equals(node));
+    }
+
+    private List<JsonNode> nodes() {
+        return get("/cluster/status").map(status -> status.findParents("local")).orElse(List.of());
     }
 
     /**

@@ -299,6 +299,8 @@ public final class RestoreCommand extends PrintingCommand {
         return switch (action.kind()) {
             case DELETE -> "delete   " + path;
             case MAKE_DIRECTORY -> "mkdir    " + path;
+            case MOVE ->
+                    "move     %s  from %s".formatted(path, Printable.path(action.presentPath()));
             case CREATE -> "create   %s  %d bytes".formatted(path, action.content().length);
             case REPLACE ->
                     "replace  %s  %d -> %d bytes"

@@ -121,7 +121,9 @@ class ClusterTracesTest {
                                         Moment.after(before),
                                         RestorationTarget.of(tree),
                                         false,
-                                        (id, index) -> true,
+                                        () -> {
+                                            throw new AssertionError("no guest is overwritten");
+                                        },
                                         ProgressListener.NONE);
                         plan.actions().forEach(plan::carryOut);
                     }

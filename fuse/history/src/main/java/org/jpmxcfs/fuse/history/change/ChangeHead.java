@@ -71,6 +71,30 @@ public record ChangeHead(
         return undone.map(UndoneChanges::toString).orElseGet(range::toString);
     }
 
+    /**
+     * Whether it is known to have only edited files. Proxmox also allocates and frees volumes,
+     * takes snapshots and migrates guests; another program and an undo only name such things.
+     */
+    public boolean isEdit() {
+        return undo().isPresent() || (madeBy == ChangeOrigin.OTHER && takeover.isEmpty());
+    }
+
+    /** This change, on the assumption that another program than Proxmox made it. */
+    public ChangeHead asEdit() {
+        return new ChangeHead(
+                number,
+                name,
+                firstIndex,
+                timeMillis,
+                origin,
+                node,
+                by,
+                ChangeOrigin.OTHER,
+                Optional.empty(),
+                undone,
+                client);
+    }
+
     /** An operation if Proxmox made this change, otherwise the edit that looks like it. */
     Event eventOf(Event operation) {
         return madeBy == ChangeOrigin.PROXMOX ? operation : new Event.Lookalike(operation);

@@ -15,7 +15,6 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
-import org.jpmxcfs.fuse.history.GuestLives;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
@@ -325,12 +324,16 @@ public final class HistoryReader implements AutoCloseable {
     /** Plans to restore a path as of an entry. If exact, files that were created since then go. */
     public RestorationPlan planRestore(
             String path, long index, RestorationTarget target, boolean isExact) throws IOException {
-        // The view is opened only if a guest is to be overwritten.
-        GuestLives lives = (id, entry) -> view().guests().isSame(id, entry);
         OpenPast.Query<RestorationPlan> planning =
                 past ->
                         RestorationPlan.of(
-                                past, path, Moment.after(index), target, isExact, lives, progress);
+                                past,
+                                path,
+                                Moment.after(index),
+                                target,
+                                isExact,
+                                this::view,
+                                progress);
         return withSuggestion(new Subject.OfPath(path), () -> readApart(planning));
     }
 

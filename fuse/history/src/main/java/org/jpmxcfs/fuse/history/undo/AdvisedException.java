@@ -29,8 +29,20 @@ final class AdvisedException extends RefusedException {
     private final transient Advice advice;
 
     AdvisedException(String reason, Advice advice) {
-        super(reason, advice.text());
+        this(reason, advice.text(), advice);
+    }
+
+    private AdvisedException(String reason, String remedy, Advice advice) {
+        super(reason, remedy);
         this.advice = advice;
+    }
+
+    /** A refusal with another reason and a further remedy. It keeps its commands, if it has any. */
+    static RefusedException extended(RefusedException refused, String reason, String further) {
+        String remedy = refused.remedy().isEmpty() ? further : refused.remedy() + "; " + further;
+        return refused instanceof AdvisedException advised
+                ? new AdvisedException(reason, remedy, advised.advice)
+                : new RefusedException(reason, remedy);
     }
 
     /** Each advice once. Migrations come last, since all commands are for the present nodes. */
@@ -45,6 +57,6 @@ final class AdvisedException extends RefusedException {
 
     @Override
     public RefusedException withReason(String other) {
-        return new AdvisedException(other, advice);
+        return new AdvisedException(other, remedy(), advice);
     }
 }

@@ -10,6 +10,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
@@ -129,7 +130,8 @@ final class ChangeUndo {
 
     private void lookUp(ChangedObject object) {
         boolean isNamed = named.equals(Optional.of(object.file().path()));
-        UndoTable table = new UndoTable(object, isNamed, states.contains(object.file()));
+        UndoTable table =
+                new UndoTable(change.head(), object, isNamed, states.contains(object.file()));
         // State is left as a whole file, also if it has objects.
         List<Event> events =
                 table.isState() && object.key().kind().isUnknown()
@@ -160,6 +162,42 @@ final class ChangeUndo {
      * @param removedWhole the lives of guests that are removed with their creation, as they are now
      */
     Draft applyTo(Draft before, Set<Long> takenBack, Set<Long> removedWhole) throws IOException {
+        try {
+            return takeBack(before, takenBack, removedWhole);
+        } catch (DependentChangesException refused) {
+            throw refused;
+        } catch (RefusedException refused) {
+            if (change.head().madeBy() != ChangeOrigin.UNKNOWN) {
+                throw refused;
+            }
+            Change edit = new Change(change.head().asEdit(), change.files());
+            Draft draft;
+            try {
+                draft =
+                        new ChangeUndo(context, edit, named, isSingle)
+                                .takeBack(before, takenBack, removedWhole);
+            } catch (RefusedException eitherWay) {
+                throw refused;
+            }
+            return despiteDoubt(draft, refused);
+        }
+    }
+
+    /** Accepts, only if forced, a draft that is right unless Proxmox made the change. */
+    private Draft despiteDoubt(Draft draft, RefusedException ifByProxmox) throws RefusedException {
+        String doubt = "it is unknown whether Proxmox made it; if so, " + ifByProxmox.reason();
+        if (!context.options.isForced()) {
+            throw AdvisedException.extended(
+                    ifByProxmox,
+                    doubt,
+                    "if an editor did, %s writes it back".formatted(forcedCommand()));
+        }
+        draft.addFinding(doubt);
+        return draft;
+    }
+
+    private Draft takeBack(Draft before, Set<Long> takenBack, Set<Long> removedWhole)
+            throws IOException {
         for (Entry entry : entries) {
             if (entry.is(Treatment.REFUSED)) {
                 check(entry, before);
@@ -185,7 +223,11 @@ final class ChangeUndo {
                 .forEach(entry -> draft.note(entry.verdict.text()));
         List<String> notes = draft.notes().subList(before.notes().size(), draft.notes().size());
         if (!draft.differsFrom(before) && !notes.isEmpty() && !isAcceptedAsPending(draft)) {
-            throw new RefusedException(String.join("; ", notes), "");
+            throw entries.stream().anyMatch(entry -> entry.is(Treatment.PARTLY_REVERSED))
+                    ? new RefusedException(
+                            "it has replaced the data on the disks, and no setting differs",
+                            "only a backup brings the earlier data back")
+                    : new RefusedException(String.join("; ", notes), "");
         }
         return draft;
     }
@@ -224,15 +266,8 @@ final class ChangeUndo {
 
     private FileUndo fileUndo(ChangedFile file, Draft draft, Set<Long> takenBack)
             throws IOException {
-        return new FileUndo(
-                change.head(),
-                file,
-                context.versions,
-                new LaterChanges(context.view, context.versions, file, takenBack),
-                draft,
-                context.target,
-                context.view,
-                context.options.authors());
+        LaterChanges later = new LaterChanges(context.view, context.versions, file, takenBack);
+        return new FileUndo(context, change.head(), file, later, draft);
     }
 
     /** A sentence for each secret that the later of two drafts has brought back. */
@@ -240,8 +275,14 @@ final class ChangeUndo {
         List<String> secrets = new ArrayList<>();
         for (Entry entry : entries) {
             String path = entry.object.file().path();
+            boolean isWritten =
+                    entry.object.file().isOfGuest()
+                            ? !Versions.isSame(
+                                    before.content(before.locate(path)),
+                                    after.content(after.locate(path)))
+                            : after.differsFrom(before);
             if (entry.is(Treatment.RETURNS_SECRET)
-                    && after.differsFrom(before)
+                    && isWritten
                     && !(TreePaths.isSecret(path)
                             && lines(before, path).containsAll(lines(after, path)))) {
                 secrets.add(entry.verdict.text());

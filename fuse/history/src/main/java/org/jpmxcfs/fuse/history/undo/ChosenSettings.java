@@ -52,7 +52,9 @@ public final class ChosenSettings {
                 key ->
                         !whole.contains(key)
                                 && !whole.contains(key.withSection(""))
-                                && (!key.kind().isGuest() || isOfGuest(key) || key.isSnapshot());
+                                && (!key.kind().isGuest()
+                                        || GuestSettings.isOwnSection(key)
+                                        || key.isSnapshot());
         return objects.stream().filter(object -> isEdited.test(object.key()));
     }
 
@@ -60,10 +62,6 @@ public final class ChosenSettings {
         return object.key().kind().isGuest()
                 ? GuestSettings.namesIn(setting)
                 : Stream.of(setting.name());
-    }
-
-    private static boolean isOfGuest(ObjectKey key) {
-        return key.kind().isGuest() && List.of("", ObjectKey.PENDING).contains(key.section());
     }
 
     /**
@@ -122,7 +120,7 @@ public final class ChosenSettings {
             throws RefusedException {
         List<Disk> disks =
                 file.objects().stream()
-                        .filter(object -> isOfGuest(object.key()))
+                        .filter(object -> GuestSettings.isOwnSection(object.key()))
                         .flatMap(object -> object.settings().stream())
                         .flatMap(
                                 setting ->
@@ -160,7 +158,7 @@ public final class ChosenSettings {
                             .filter(it -> names(object, it).anyMatch(names::contains))
                             .map(
                                     it ->
-                                            isOfGuest(object.key())
+                                            GuestSettings.isOwnSection(object.key())
                                                     ? GuestSettings.narrowed(it, names)
                                                     : it)
                             .toList();
@@ -191,7 +189,7 @@ public final class ChosenSettings {
                 ObjectKey key = object.key();
                 ObjectKey guest = key.withSection("");
                 for (String name : namesIn(List.of(object))) {
-                    if (isOfGuest(key)) {
+                    if (GuestSettings.isOwnSection(key)) {
                         result =
                                 new GuestSettings(guest, result)
                                         .withSettingOf(new GuestSettings(guest, before), name)

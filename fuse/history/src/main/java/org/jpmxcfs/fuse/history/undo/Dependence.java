@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * Finds the later changes that depend on a change through a name. {@link LaterChanges} finds those
@@ -93,6 +94,14 @@ final class Dependence {
         named.stream()
                 .filter(edit -> edit.effect() == Effect.ADDED)
                 .forEach(edit -> broughtBack.add(edit.key()));
+        for (ChangedFile file : change.files()) {
+            // FileUndo accepts a guest in the place of a destroyed one only if it was restored.
+            if (file.isOfGuest() && file.pathAfter().isEmpty()) {
+                draft.guest(GuestPath.parse(file.path()).id())
+                        .map(ObjectFile::keyOf)
+                        .ifPresent(broughtBack::add);
+            }
+        }
         checkOwnObjects(!edits.isEmpty());
         for (Map.Entry<String, List<ObjectChange>> file : edits.entrySet()) {
             checkSecrets(file.getKey(), before);

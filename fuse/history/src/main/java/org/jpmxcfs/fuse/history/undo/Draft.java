@@ -33,6 +33,7 @@ final class Draft {
     private final Map<String, Optional<byte[]>> earlier = new HashMap<>();
     private final Map<Long, GuestPath> placed = new HashMap<>(); // the last path put, by guest
     private final Map<Long, Long> broughtBack = new TreeMap<>(); // lives by the ids of guests
+    private final Map<String, Boolean> direct = new HashMap<>(); // see noteWay
     private final List<String> notes = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
 
@@ -59,6 +60,7 @@ final class Draft {
             earlier.putAll(one.earlier);
             placed.putAll(one.placed);
             broughtBack.putAll(one.broughtBack);
+            direct.putAll(one.direct);
             notes.addAll(one.notes);
             findings.addAll(one.findings);
         }
@@ -177,6 +179,11 @@ final class Draft {
         earlier.put(path, content);
     }
 
+    /** Notes whether a guest's file may be written without the API. All its changes must agree. */
+    void noteWay(String path, boolean isDirect) {
+        direct.put(path, isDirect && topmost(one -> one.direct.get(path)).orElse(true));
+    }
+
     void putDirectory(String path, boolean exists) {
         directories.put(path, exists);
     }
@@ -218,13 +225,16 @@ final class Draft {
                                 wanted.put(path, content.orElse(null));
                             }
                         });
+        Map<String, Boolean> ways = merged(null, one -> one.direct);
+        ways.values().removeIf(isDirect -> !isDirect);
         RestorationPlan plan =
-                RestorationPlan.of(wanted, merged(null, one -> one.directories), target)
+                RestorationPlan.of(
+                                wanted, merged(null, one -> one.directories), ways.keySet(), target)
                         .returningTo(merged(null, one -> one.earlier));
         for (RestorationPlan.Action action : plan.actions()) {
             if (wanted.containsKey(action.path())) {
                 RestorationPlan.requireUnchanged(
-                        action.path(), read.get(action.path()), action.present());
+                        action.presentPath(), read.get(action.presentPath()), action.present());
             }
         }
         return plan;

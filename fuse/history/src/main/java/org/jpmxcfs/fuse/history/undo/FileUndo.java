@@ -5,21 +5,25 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
-import org.jpmxcfs.fuse.history.GuestLives;
+import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.TaskKind;
+import org.jpmxcfs.fuse.history.undo.plan.GuestHistory;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
+import org.jpmxcfs.fuse.history.undo.reversal.EditOrigins;
 import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
-import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.OwnPortRule;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -28,14 +32,11 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /** Takes back what a change did to one file, in a draft. A refusal leaves the draft unusable. */
 record FileUndo(
+        ChangeUndo.Context context,
         ChangeHead head,
         ChangedFile file,
-        FileVersions versions,
         LaterChanges later,
-        Draft draft,
-        RestorationTarget target,
-        HistoryView view,
-        Function<ChangeHead, String> authors) {
+        Draft draft) {
 
     private static final String IN_PROXMOX = "set it back in Proxmox if that is wanted";
 
@@ -49,8 +50,8 @@ record FileUndo(
             planDirectory();
             return;
         }
-        Optional<byte[]> before = versions.before(file);
-        Optional<byte[]> after = versions.after(file);
+        Optional<byte[]> before = context.versions().before(file);
+        Optional<byte[]> after = context.versions().after(file);
         if (before.filter(RemovedContent::isIn).isPresent()
                 || after.filter(RemovedContent::isIn).isPresent()) {
             throw new RefusedException(
@@ -73,6 +74,9 @@ record FileUndo(
                 }
             } else if (file.paths().size() > 1) {
                 planMove(before, after);
+            } else if (belongsToSuccessor()) {
+                draft.note(
+                        Printable.path(file.path()) + " is that of the present guest, and stays");
             } else {
                 planFile(presentPath(named), before, after, named);
             }
@@ -104,7 +108,7 @@ record FileUndo(
     }
 
     private void planDirectory() throws IOException {
-        SharedFiles files = target.files();
+        SharedFiles files = draft.tree();
         if (file.pathAfter().isPresent() && files.kind(file.path()) == SharedFiles.Kind.DIRECTORY) {
             draft.putDirectory(file.path(), false);
         }
@@ -195,16 +199,28 @@ record FileUndo(
         GuestPath guest = holder.orElse(from);
         Optional<byte[]> present = draft.content(guest.toString());
         if (present.isPresent() && !isOfPresentGuest(guest)) {
-            throw GuestLives.anotherGuest(
-                    to, guest, after.isPresent() ? file.indexAfter() : file.indexBefore());
+            if (after.isPresent() || !keepsRestored(guest, before.orElseThrow(), present.get())) {
+                throw GuestHistory.anotherGuest(
+                        to, guest, after.isPresent() ? file.indexAfter() : file.indexBefore());
+            }
+            return;
         }
+        RestorationTarget target = context.target();
         Versions all = new Versions(guest.toString(), before, after, present);
-        VolumeHistory volumes = new VolumeHistory(view, versions, head, file, guest);
-        Reversal reversal = GuestReversal.of(all, volumes.facts(draft, target));
-        if (present.isPresent() && !Versions.isSame(present, reversal.content())) {
+        VolumeHistory volumes =
+                new VolumeHistory(context.view(), context.versions(), head, file, guest);
+        EditOrigins origins =
+                later.all().stream().anyMatch(EditOrigins::replacesGuest)
+                        ? EditOrigins.PROXMOX
+                        : EditOrigins.of(List.of(new Change(head, List.of(file))));
+        Reversal reversal = GuestReversal.of(all, volumes.facts(draft, target), origins);
+        boolean movesBack = !from.equals(to) && movesBack(head, file, draft, target);
+        if (present.isPresent() && (movesBack || !Versions.isSame(present, reversal.content()))) {
             RestorationTarget.requireUnlocked(guest, present.get());
             if (reversal.content().isEmpty()) {
                 target.requireStopped(guest);
+            } else {
+                draft.noteWay(guest.toString(), target.isEditWithoutEffect(guest, origins));
             }
         }
         // The disks of a renamed configuration stay in use, so nobody is told to free them.
@@ -215,7 +231,72 @@ record FileUndo(
                 isRenamed ? new Reversal(Optional.empty(), List.of()) : reversal);
         if (present.isEmpty() && reversal.content().isPresent()) {
             file.guest().ifPresent(owner -> draft.bringBack(guest.id(), owner.life()));
+            draft.noteWay(guest.toString(), true); // it may take the place of a later guest
         }
+        if (movesBack) {
+            moveBack(guest, from);
+        }
+    }
+
+    /** Whether an edit has moved the file of a guest to where it still is, and does not run. */
+    static boolean movesBack(
+            ChangeHead head, ChangedFile file, Draft draft, RestorationTarget target) {
+        return head.isEdit()
+                && draft.guest(GuestPath.parse(file.path()).id())
+                        .filter(guest -> guest.toString().equals(file.path()))
+                        .filter(guest -> !target.mayRun(guest))
+                        .isPresent();
+    }
+
+    private void moveBack(GuestPath guest, GuestPath former) throws IOException {
+        if (context.target().api().filter(api -> api.lacksNode(former.node())).isPresent()) {
+            draft.addFinding(
+                    "%s: %s is no node of the cluster"
+                            .formatted(ObjectFile.keyOf(guest), former.node()));
+        }
+        Optional<byte[]> content = draft.content(guest.toString());
+        draft.put(guest.toString(), Optional.empty());
+        draft.put(former.toString(), content);
+    }
+
+    /**
+     * Whether a destroyed guest was restored from a backup since. It then keeps its own files, and
+     * gets back what else went with it. In doubt, that is a finding.
+     */
+    private boolean keepsRestored(GuestPath guest, byte[] destroyed, byte[] present) {
+        Optional<Change> creation =
+                later.all().stream()
+                        .filter(it -> it.files().get(0).pathBefore().isEmpty())
+                        .reduce((older, newer) -> newer);
+        if (creation.isEmpty() || draft.broughtBack(guest.id()).isPresent()) {
+            return false;
+        }
+        boolean isRestored = creation.get().head().hasTask(TaskKind.RESTORE);
+        boolean isSame = GuestDefinition.of(destroyed).hasSameIdentity(GuestDefinition.of(present));
+        if (!isRestored && (!isSame || creation.get().head().by().isKnown())) {
+            return false;
+        }
+        ObjectKey key = ObjectFile.keyOf(guest);
+        if (isRestored && isSame) {
+            draft.note(key + " was restored from its backup since, and keeps that configuration");
+        } else {
+            draft.addFinding(
+                    "%s: it is unknown whether change %s has restored this very guest"
+                            .formatted(key, creation.get().head().label()));
+        }
+        return true;
+    }
+
+    /** Whether the file went with its guest, and a later guest with that id has one of its own. */
+    private boolean belongsToSuccessor() throws IOException {
+        if (file.guest().isEmpty()
+                || file.pathAfter().isPresent()
+                || draft.content(file.path()).isEmpty()) {
+            return false;
+        }
+        Optional<GuestPath> holder =
+                draft.guest(context.view().guests().of(file.guest().get()).path().id());
+        return holder.isPresent() && !isOfPresentGuest(holder.get());
     }
 
     /** Whether the change is of the guest that has the id now, or that the draft brings back. */
@@ -223,7 +304,7 @@ record FileUndo(
         Optional<Long> life = draft.broughtBack(present.id());
         return life.isPresent()
                 ? life.equals(file.guest().map(ChangedFile.Owner::life))
-                : view.guests().withId(present.id()).stream()
+                : context.view().guests().withId(present.id()).stream()
                         .anyMatch(guest -> !guest.isDestroyed() && file.isOf(guest));
     }
 
@@ -274,6 +355,7 @@ record FileUndo(
         Collections.reverse(newestFirst);
         return causes.isEmpty()
                 ? new RefusedException(what, remedy)
-                : new DependentChangesException(what, remedy, newestFirst, false, authors);
+                : new DependentChangesException(
+                        what, remedy, newestFirst, false, context.options().authors());
     }
 }

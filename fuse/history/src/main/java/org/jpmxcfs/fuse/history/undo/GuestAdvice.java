@@ -92,7 +92,9 @@ final class GuestAdvice {
             throw verdict.refusal();
         }
         if (event instanceof Event.Migrated migration) {
-            migrateBack(present(object.file()), migration);
+            if (!FileUndo.movesBack(head, object.file(), draft, context.target())) {
+                migrateBack(present(object.file()), migration);
+            }
         } else if (event instanceof Event.SnapshotTaken snapshot) {
             deleteSnapshot(present(object.file()), snapshot.name());
         } else if (event instanceof Event.DiskReplaced exchange) {
@@ -164,9 +166,8 @@ final class GuestAdvice {
                         .volumes()
                         .map(volume -> storages.find(Disk.storageOf(volume)))
                         .anyMatch(storage -> storage.filter(StorageTypes::isShared).isEmpty());
-        if (hasLocalDisks && !VolumeHistory.mayAllocate(head)) {
-            return without(
-                    "its local disks did not follow; move its file back while it is stopped");
+        if (hasLocalDisks && head.isEdit()) {
+            return without("its local disks did not follow; stop it, and repeat the undo");
         } else if (hasLocalDisks && guest.isVm()) {
             arguments.add("--with-local-disks");
         }
@@ -225,7 +226,7 @@ final class GuestAdvice {
 
     /** The merge judges an edit by hand, which moves no data, and a slot that was set again. */
     private void exchangeBack(Disk from, Disk to) throws IOException {
-        if (!VolumeHistory.mayAllocate(head)) {
+        if (head.isEdit()) {
             return;
         }
         Guest guest = present(object.file());

@@ -85,8 +85,15 @@ public final class PlanPreview {
     private void addGuest(GuestPath guest, Action action, List<ObjectChange> changes) {
         ObjectKey key = ObjectFile.keyOf(guest);
         String name = GuestDefinition.of(action.present().orElseGet(action::content)).name();
-        String label = (key + " " + Names.toText(name)).strip() + " (" + place(guest, action) + ")";
-        Optional<GuestUpdate> update = action.guestUpdate();
+        String label =
+                (key + " " + Names.toText(name)).strip()
+                        + " ("
+                        + place(GuestPath.parse(action.presentPath()), action)
+                        + ")";
+        Optional<GuestUpdate> update = GuestUpdate.of(guest, action.present(), action.wanted());
+        if (action.kind() == Kind.MOVE) {
+            items.add(new Item(label, "moves back to " + guest.node()));
+        }
         if (update.isEmpty()) {
             items.add(new Item(label, action.kind() == Kind.DELETE ? "is removed" : "comes back"));
             return;
@@ -134,6 +141,7 @@ public final class PlanPreview {
                     case DELETE -> "is removed";
                     case MAKE_DIRECTORY, CREATE -> "comes back";
                     case REPLACE -> "changes";
+                    case MOVE -> "comes back from " + Printable.path(action.presentPath());
                 };
         boolean isShown = action.kind() == Kind.REPLACE && !TreePaths.isSecret(action.path());
         items.add(

@@ -106,9 +106,10 @@ public record UndoPlan(
             List<Action> done = new ArrayList<>();
             Optional<String> trouble =
                     files.carryOut(
-                            actions,
-                            done::add,
-                            next -> announce(undoing, intentOf(next), intents, notes));
+                                    actions,
+                                    done::add,
+                                    next -> announce(undoing, intentOf(next), intents, notes))
+                            .map(RestorationPlan.Failure::reason);
             return preview.with(done, files.remarks(), trouble);
         } finally {
             notes.forEach(this::discard);

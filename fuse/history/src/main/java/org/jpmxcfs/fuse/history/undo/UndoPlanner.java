@@ -85,7 +85,7 @@ public final class UndoPlanner {
         if (part.isEmpty()) {
             throw new RefusedException(
                     "%s has no change %d".formatted(Printable.path(subject.path()), number),
-                    "'jpmxcfs history PATH' lists them");
+                    "'jpmxcfs history %s' lists them".formatted(Printable.path(subject.path())));
         }
         return subject instanceof Subject.OfGuest
                 ? plan(whole.orElseThrow(), Optional.empty())

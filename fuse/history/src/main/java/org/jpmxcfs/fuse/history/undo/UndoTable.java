@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history.undo;
 
 import java.util.List;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.undo.Verdict.Treatment;
@@ -25,7 +26,7 @@ import org.jpmxcfs.log.model.TreePaths;
  * @param isNamed whether the user has named its file, and so takes the risk
  * @param isState whether its file is state that this undo leaves alone
  */
-record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
+record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean isState)
         implements Event.Visitor<Verdict> {
     static final String OTHER_MEMBERS = "it changed the members of the cluster";
 
@@ -69,10 +70,24 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
         return Verdict.REVERSED;
     }
 
-    /** The guest may have been started with the edited file, so it gets the same care. */
+    /** An edit has no effect outside its file, until a guest is started with that. */
     @Override
     public Verdict lookalike(Event.Lookalike event) {
-        return event.operation().accept(this);
+        Verdict ofOperation = event.operation().accept(this);
+        if (!head.isEdit()) {
+            return ofOperation.treatment() == Treatment.PARTLY_REVERSED
+                    ? new Verdict(
+                            Treatment.PARTLY_REVERSED,
+                            "if Proxmox made it, " + ofOperation.text(),
+                            "")
+                    : ofOperation;
+        } else if (event.operation() instanceof Event.Migrated move) {
+            return Verdict.refused(
+                    "the file of %s was moved to %s, and it may run there"
+                            .formatted(object.key(), move.to()),
+                    "");
+        }
+        return ofOperation.treatment() == Treatment.RETURNS_SECRET ? ofOperation : Verdict.REVERSED;
     }
 
     // --- guests ----------------------------------------------------------------------------------
@@ -147,7 +162,7 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
     public Verdict madeTemplate(Event.MadeTemplate event) {
         return Verdict.refused(
                 object.key() + " has become a template, and its disks with it",
-                command("clone", "NEWID --full") + " makes a guest of it");
+                command("clone", "$(pvesh get /cluster/nextid) --full") + " makes a guest of it");
     }
 
     @Override
@@ -315,7 +330,8 @@ record UndoTable(ChangedObject object, boolean isNamed, boolean isState)
         return new Verdict(
                 Treatment.LEFT,
                 path + " is state that Proxmox keeps up to date, and stays as it is",
-                "to write it all the same, name it: 'jpmxcfs undo CHANGE %s'".formatted(path));
+                "to write it all the same, name it: 'jpmxcfs undo %s %s'"
+                        .formatted(head.label(), path));
     }
 
     private Verdict unlessNamed(String reason, String remedy) {

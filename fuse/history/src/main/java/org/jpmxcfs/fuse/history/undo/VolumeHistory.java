@@ -33,7 +33,6 @@ import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.StorageTypes;
-import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -69,8 +68,8 @@ record VolumeHistory(
         return new VolumeFacts(
                 target.destroyedVolumes(guest),
                 target.api().isPresent(),
-                mayAllocate(head),
-                !mayAllocate(head),
+                !head.isEdit(),
+                head.isEdit(),
                 hasReplacedData(),
                 created(later),
                 copies(later),
@@ -84,7 +83,7 @@ record VolumeHistory(
         // The tasks of a guest are known only to the node that ran them.
         Optional<Instant> editedAt =
                 Optional.of(Instant.ofEpochMilli(head.timeMillis()))
-                        .filter(time -> !mayAllocate(head) && file.path().equals(guest.toString()));
+                        .filter(time -> head.isEdit() && file.path().equals(guest.toString()));
         return new DiskExchanges(target, guest, editedAt, this::lastDefinition)
                 .dispensable(versions.before(file), versions.after(file));
     }
@@ -112,12 +111,6 @@ record VolumeHistory(
         return SectionFile.of(path, versions.before(removal.files().get(0))).find(id);
     }
 
-    /** Proxmox allocates and frees volumes; an editor and an undo only name them. */
-    static boolean mayAllocate(ChangeHead change) {
-        return change.undo().isEmpty()
-                && !(change.by().isKnown() && Programs.isByHand(change.by()));
-    }
-
     private boolean hasReplacedData() {
         List<ChangedObject> objects = new Change(head, List.of(file)).objects();
         return objects.stream()
@@ -142,7 +135,7 @@ record VolumeHistory(
 
     /** The volumes that later changes created under this guest's id, and did not free again. */
     private Set<String> created(List<Change> later) throws IOException {
-        List<Change> allocating = later.stream().filter(it -> mayAllocate(it.head())).toList();
+        List<Change> allocating = later.stream().filter(it -> !it.head().isEdit()).toList();
         versions.load(allocating);
         Set<String> created = new HashSet<>();
         for (Change change : allocating) {
@@ -211,7 +204,7 @@ record VolumeHistory(
     private Map<String, GuestPath> formerGuests() throws IOException {
         Map<String, GuestPath> former = new HashMap<>();
         List<Disk> gained = onlyOn(file, SettingChange::after, SettingChange::before);
-        if (head.by().isKnown() || gained.size() != 1) {
+        if (head.by().isKnown() || head.isEdit() || gained.size() != 1) {
             return former;
         }
         Instant since = Instant.ofEpochMilli(head.timeMillis()).minus(REASSIGNED_WITHIN);

@@ -10,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.Printable;
-import org.jpmxcfs.fuse.history.GuestLives;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.log.util.UserException;
@@ -18,7 +17,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /** Finds guests by what people call them. The only place that does, for all commands. */
-public final class GuestFinder implements GuestLives {
+public final class GuestFinder {
     /** An id alone, as HA writes it, or as the name of the file on whichever node. */
     private static final Pattern ID =
             Pattern.compile(
@@ -99,9 +98,11 @@ public final class GuestFinder implements GuestLives {
                 .map(guests -> guests.get(guests.size() - 1));
     }
 
-    @Override
-    public boolean isSame(long id, long index) throws IOException {
-        return withId(id).stream().anyMatch(guest -> !guest.isDestroyed() && guest.existsAt(index));
+    /** The guest that has an id now, if it also had it after an entry. */
+    public Optional<GuestLife> presentSince(long id, long index) throws IOException {
+        return withId(id).stream()
+                .filter(guest -> !guest.isDestroyed() && guest.existsAt(index))
+                .findFirst();
     }
 
     /** All guests that have had an id, the one that ended first at the beginning. */

@@ -87,7 +87,7 @@ class DiskEditTest {
         long edit = sed(CT, old, next);
 
         assertContains("lacks what was written since", bench.refusal(edit));
-        assertContains("a disk stays as it is", restore(CT).toString());
+        assertContains("a disk or snapshot stays as it is", restore(CT).toString());
         assertContains(next, bench.text(CT));
         bench.carryOut(bench.plan(true, undo -> undo.of(edit)));
         assertContains(original.get(CT), bench.text(CT));

@@ -103,9 +103,12 @@ class StateUndoTest {
         bench.undo(bench.save(new Author(7, 7, 7, "cp"), CA, "wrong\n"));
         assertEquals("first\n", bench.text(CA));
 
-        String refusal = bench.refusal(bench.save(by(renewer), CA, "second\n"));
+        long renewal = bench.save(by(renewer), CA, "second\n");
+        String refusal = bench.refusal(renewal);
 
-        assertTrue(refusal.contains("'jpmxcfs undo CHANGE pve-root-ca.pem'"), refusal);
+        assertTrue(
+                refusal.contains("'jpmxcfs undo " + bench.label(renewal) + " pve-root-ca.pem'"),
+                refusal);
     }
 
     @Test

@@ -85,6 +85,25 @@ final class UndoBench implements AutoCloseable {
         return node.lastIndex();
     }
 
+    /** Without an author, and in a way that both Proxmox and scripts use. */
+    long saveOfUnknownOrigin(String path, String text) throws IOException {
+        SharedFiles files = node.filesBy(Author.UNKNOWN);
+        String temporary = path + ".tmp." + ++pid;
+        files.replace(temporary, Names.toBytes(text));
+        files.move(temporary, path);
+        return node.lastIndex();
+    }
+
+    /** What a program other than Proxmox does. */
+    long byHand(Work work) throws IOException {
+        work.on(node.filesBy(new Author(0, 0, ++pid, "sed")));
+        return node.lastIndex();
+    }
+
+    long edit(String path, String text) throws IOException {
+        return byHand(files -> files.replace(path, Names.toBytes(text)));
+    }
+
     /** As a node of pmxcfs does it. */
     void saveWithoutAuthor(String path) throws IOException {
         node.filesBy(Author.UNKNOWN).replace(path, new byte[1]);
@@ -122,6 +141,7 @@ final class UndoBench implements AutoCloseable {
     }
 
     UndoPlan plan(UndoOptions options, Planning planning) throws IOException {
+        api.ifPresent(ProxmoxApi::forget);
         RestorationTarget target = new RestorationTarget(node.filesBy(root()), api);
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
@@ -190,7 +210,7 @@ final class UndoBench implements AutoCloseable {
                     Moment.after(index),
                     target,
                     isExact,
-                    view.guests(),
+                    () -> view,
                     ProgressListener.NONE);
         }
     }

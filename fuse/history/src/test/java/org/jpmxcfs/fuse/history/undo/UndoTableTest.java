@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
@@ -27,6 +29,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.junit.jupiter.api.Test;
 
@@ -148,7 +151,20 @@ class UndoTableTest {
         ChangedFile file = new ChangedFile(at, at, 1, 2, false, Optional.empty(), List.of(), true);
         ChangedObject object =
                 new ChangedObject(GUEST, file, List.of(sections), List.of(event), List.of(), false);
-        return event.accept(new UndoTable(object, false, BackgroundPaths.isState(path)));
+        ChangeHead head =
+                new ChangeHead(
+                        2,
+                        Optional.empty(),
+                        2,
+                        0,
+                        1,
+                        "a",
+                        Author.UNKNOWN,
+                        ChangeOrigin.OTHER,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "");
+        return event.accept(new UndoTable(head, object, false, BackgroundPaths.isState(path)));
     }
 
     private static String words(String name) {

@@ -80,8 +80,8 @@ class VolumeHistoryTest {
 
     @Test
     void shouldRefuseBothHalvesOfAReassignmentWithoutAnAuthor() throws IOException {
-        long lost = bench.save(Author.UNKNOWN, DB, BARE);
-        long gained = bench.save(Author.UNKNOWN, WEB, BARE + "scsi0: drbd:pm-0a1b_104,size=1G\n");
+        long lost = bench.saveOfUnknownOrigin(DB, BARE);
+        long gained = bench.saveOfUnknownOrigin(WEB, BARE + "scsi0: drbd:pm-0a1b_104,size=1G\n");
 
         assertContains("destroyed or given to another guest", bench.refusal(lost));
         assertContains("seems to have come from guest 103", bench.refusal(gained));
@@ -91,9 +91,9 @@ class VolumeHistoryTest {
 
     @Test
     void shouldDetachANewDiskWithoutAnAuthorIfNoGuestLostOneLikeIt() throws IOException {
-        bench.save(Author.UNKNOWN, DB, BARE);
+        bench.saveOfUnknownOrigin(DB, BARE);
 
-        bench.undo(bench.save(Author.UNKNOWN, WEB, BARE + "scsi0: drbd:pm-2_104,size=8G\n"));
+        bench.undo(bench.saveOfUnknownOrigin(WEB, BARE + "scsi0: drbd:pm-2_104,size=8G\n"));
 
         assertEquals(BARE + "unused0: drbd:pm-2_104\n", bench.text(WEB));
     }

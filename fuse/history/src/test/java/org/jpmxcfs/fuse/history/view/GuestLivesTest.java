@@ -67,7 +67,7 @@ class GuestLivesTest {
 
         try (HistoryView view = story.view()) {
             GuestLife wiki = view.guests().withId(200).get(0);
-            assertTrue(view.guests().isSame(200, created));
+            assertTrue(view.guests().presentSince(200, created).isPresent());
             assertFalse(wiki.existsAt(destruction));
             assertEquals(
                     4,
@@ -289,7 +289,7 @@ class GuestLivesTest {
 
     private boolean isSame(long index) throws IOException {
         try (HistoryView view = story.view()) {
-            return view.guests().isSame(200, index);
+            return view.guests().presentSince(200, index).isPresent();
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
+import org.jpmxcfs.fuse.history.undo.reversal.EditOrigins;
 import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
@@ -97,7 +98,10 @@ public final class ObjectsTarget implements FuzzTarget {
                 if (GuestPath.parse(path) == null) {
                     FileReversal.of(versions);
                 } else {
-                    GuestReversal.of(versions, VolumeFacts.of(volume -> false, Set.of()));
+                    GuestReversal.of(
+                            versions,
+                            VolumeFacts.of(volume -> false, Set.of()),
+                            EditOrigins.PROXMOX);
                 }
             } catch (ConflictException | RefusedException refused) {
                 // The user is told what is in the way.

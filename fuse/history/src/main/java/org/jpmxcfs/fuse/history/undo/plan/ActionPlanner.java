@@ -19,10 +19,12 @@ import org.jpmxcfs.fuse.files.GuestIds;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
-import org.jpmxcfs.fuse.history.GuestLives;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
+import org.jpmxcfs.fuse.history.undo.reversal.EditOrigins;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
@@ -48,7 +50,8 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * directories, are written. Files that were created since then are kept, or deleted first if the
  * restoration is exact.
  *
- * <p>A guest gets its past settings on the node where it is now; see {@link GuestReversal}.
+ * <p>A guest gets its past settings on the node to which Proxmox has moved it; see {@link
+ * GuestReversal}.
  */
 final class ActionPlanner {
     /** A past trial that came back would undo what was confirmed since then. */
@@ -71,9 +74,11 @@ final class ActionPlanner {
     private final SharedFiles now;
     private final boolean isExact;
     private boolean hasLeftCluster;
+    private boolean movesGuests;
     private final List<Action> deletions = new ArrayList<>();
     private final List<Action> actions = new ArrayList<>();
     private final Set<String> made = new HashSet<>(); // directories that were looked at
+    private final Set<String> direct = new HashSet<>(); // guests that need no API
     private final Set<String> kept = new TreeSet<>();
     private final List<String> notes = new ArrayList<>();
     private final Set<Long> moved = new TreeSet<>(); // guests that have come here from another node
@@ -81,7 +86,7 @@ final class ActionPlanner {
     private GuestIds presentGuests; // null unless a past state is restored, as the next five
     private Map<Long, GuestPath> pastGuests;
     private SectionFile pastStorages;
-    private GuestLives lives;
+    private GuestHistory history;
     private StateFiles states;
     private long pastIndex;
 
@@ -97,14 +102,15 @@ final class ActionPlanner {
      * @param isAlone whether the node is in no cluster now
      */
     RestorationPlan plan(
-            PastState then, String path, boolean isAlone, GuestLives lives, StateFiles states)
+            PastState then, String path, boolean isAlone, GuestHistory history, StateFiles states)
             throws IOException {
         presentGuests = GuestIds.of(now);
         pastGuests = then.guests();
         pastStorages = SectionFile.of(StorageTypes.PATH, then.content(StorageTypes.PATH));
-        this.lives = lives;
+        this.history = history;
         this.states = states;
         pastIndex = then.index();
+        movesGuests = true;
         hasLeftCluster =
                 isAlone
                         && now.kind(CorosyncConf.PATH) == SharedFiles.Kind.NOTHING
@@ -128,9 +134,26 @@ final class ActionPlanner {
         return result();
     }
 
-    /** Compares prepared files and directories with the present. A null content deletes a file. */
-    RestorationPlan plan(SortedMap<String, byte[]> wanted, SortedMap<String, Boolean> directories)
+    /** Compares prepared files with the present. A null content deletes a file. */
+    RestorationPlan plan(SortedMap<String, byte[]> wanted) throws IOException {
+        addAll(wanted);
+        return result();
+    }
+
+    /** The same for an undo, which also has directories, and may move a guest's file back. */
+    RestorationPlan plan(
+            SortedMap<String, byte[]> wanted,
+            SortedMap<String, Boolean> directories,
+            Set<String> withoutApi)
             throws IOException {
+        movesGuests = true;
+        direct.addAll(withoutApi);
+        addAll(wanted);
+        addDirectories(directories);
+        return result();
+    }
+
+    private void addAll(SortedMap<String, byte[]> wanted) throws IOException {
         for (Map.Entry<String, byte[]> file : wanted.entrySet()) {
             if (file.getValue() == null) {
                 addDeletion(file.getKey());
@@ -139,8 +162,6 @@ final class ActionPlanner {
                 addFile(file.getKey(), file.getValue());
             }
         }
-        addDirectories(directories);
-        return result();
     }
 
     private RestorationPlan result() throws IOException {
@@ -148,9 +169,46 @@ final class ActionPlanner {
             RenamedStorages.keepWithGuests(actions, now);
         }
         dropCopiedUids();
+        if (movesGuests) {
+            joinMoves();
+        }
         // Deletions first, because a guest can only be restored if it is not configured elsewhere.
         return new RestorationPlan(
-                target, Stream.concat(deletions.stream(), actions.stream()).toList(), kept, notes);
+                target,
+                Stream.concat(deletions.stream(), actions.stream()).toList(),
+                direct,
+                kept,
+                notes);
+    }
+
+    /** A guest that goes on one node and comes on another is renamed, so that it always exists. */
+    private void joinMoves() {
+        Map<Long, Action> leaving = new HashMap<>();
+        for (Action deletion : deletions) {
+            GuestPath guest = GuestPath.parse(deletion.path());
+            if (guest != null && deletion.refusal().isEmpty()) {
+                leaving.put(guest.id(), deletion);
+            }
+        }
+        for (int i = 0; i < actions.size(); i++) {
+            Action action = actions.get(i);
+            GuestPath guest = GuestPath.parse(action.path());
+            if (guest != null && action.kind() == Kind.CREATE && leaving.containsKey(guest.id())) {
+                Action source = leaving.get(guest.id());
+                actions.set(
+                        i,
+                        Action.move(
+                                source.path(), source.present(), action.path(), action.content()));
+                deletions.remove(source);
+                // Its directories are empty only afterwards.
+                List<Action> directories =
+                        deletions.stream()
+                                .filter(it -> source.path().startsWith(it.path() + '/'))
+                                .toList();
+                deletions.removeAll(directories);
+                actions.addAll(directories);
+            }
+        }
     }
 
     /** Writes a guest without the uid that it would get, if another guest has that. */
@@ -286,11 +344,16 @@ final class ActionPlanner {
         String path = guest.toString();
         byte[] content = then.content(past.toString()).orElseThrow();
         Optional<byte[]> present = now.readIfFile(path);
+        GuestPath place = guest;
         try {
+            EditOrigins origins = EditOrigins.PROXMOX;
             if (present.isPresent()
-                    && !Arrays.equals(content, present.get())
-                    && !lives.isSame(guest.id(), then.index())) {
-                throw GuestLives.anotherGuest(past, guest, then.index());
+                    && !(guest.equals(past) && Arrays.equals(content, present.get()))) {
+                Optional<List<Change>> since = history.changesAfter(guest.id(), then.index());
+                if (since.isEmpty() && !Arrays.equals(content, present.get())) {
+                    throw GuestHistory.anotherGuest(past, guest, then.index());
+                }
+                origins = since.map(EditOrigins::of).orElse(origins);
             }
             Versions versions = new Versions(path, Optional.of(content), present, present);
             Set<String> dispensable =
@@ -298,16 +361,33 @@ final class ActionPlanner {
                             .dispensable(versions.before(), present);
             Reversal reversal =
                     GuestReversal.restored(
-                            versions, VolumeFacts.of(target.destroyedVolumes(guest), dispensable));
+                            versions,
+                            VolumeFacts.of(target.destroyedVolumes(guest), dispensable),
+                            origins);
             notes.addAll(reversal.notes());
-            if (present.isPresent() && !Versions.isSame(reversal.content(), present)) {
+            boolean movesBack =
+                    !guest.equals(past)
+                            && origins.isEdit(
+                                    ObjectFile.keyOf(guest).withSection(GuestLife.LOCATION))
+                            && !target.mayRun(guest)
+                            && target.api().filter(api -> api.lacksNode(past.node())).isEmpty();
+            if (present.isPresent()
+                    && (movesBack || !Versions.isSame(reversal.content(), present))) {
                 RestorationTarget.requireUnlocked(guest, present.get());
+                if (target.isEditWithoutEffect(guest, origins)) {
+                    direct.add(path);
+                }
             }
-            addParents(path);
-            addFile(path, reversal.content().orElseThrow());
+            if (movesBack) {
+                addDeletion(path);
+                place = past;
+            }
+            addParents(place.toString());
+            addFile(place.toString(), reversal.content().orElseThrow());
             if (!reversal.findings().isEmpty()) {
-                Action rest = new Action(Kind.REPLACE, path, content, reversal.content());
-                actions.add(rest.refused("a disk stays as it is; the notes say why"));
+                Action rest =
+                        new Action(Kind.REPLACE, place.toString(), content, reversal.content());
+                actions.add(rest.refused("a disk or snapshot stays as it is; the notes say why"));
             } else if (reversal.notes().isEmpty()
                     && Versions.isSame(reversal.content(), present)
                     && !Versions.isSame(versions.before(), present)) {
@@ -319,7 +399,7 @@ final class ActionPlanner {
             actions.add(
                     new Action(Kind.REPLACE, path, content, present).refused(refused.getMessage()));
         }
-        if (!guest.equals(past)) {
+        if (!place.equals(past)) {
             notes.add(
                     "%s stays on %s, where it is now"
                             .formatted(ObjectFile.keyOf(guest), guest.node()));

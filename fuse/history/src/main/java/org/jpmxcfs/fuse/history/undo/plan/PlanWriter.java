@@ -14,6 +14,7 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Rejection;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Step;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
@@ -52,6 +53,7 @@ final class PlanWriter {
     private final Consumer<Action> announced;
     private final List<String> remarks = new ArrayList<>();
     private final Map<String, Begun> begun = new LinkedHashMap<>(); // by path
+    private Optional<Rejection> rejection = Optional.empty();
 
     /**
      * A writer for one list of steps.
@@ -81,6 +83,11 @@ final class PlanWriter {
         }
         steps.forEach(step -> written.accept(step.action()));
         return remarks;
+    }
+
+    /** What Proxmox has rejected, if that has stopped the steps and all of them were set back. */
+    Optional<Rejection> rejection() {
+        return rejection;
     }
 
     /**
@@ -126,6 +133,7 @@ final class PlanWriter {
                 count += takeBack(one) ? 1 : 0;
             } catch (IOException stays) {
                 remaining.accept(action);
+                rejection = Optional.empty();
                 outcomes.add(
                         "%s could not be set back (%s)"
                                 .formatted(nameOf(action), RestorationPlan.reason(stays)));
@@ -147,7 +155,14 @@ final class PlanWriter {
         Action action = one.step.action();
         String path = action.path();
         Optional<byte[]> now = read(action);
-        if (action.present().isEmpty() && action.wanted().isEmpty()) { // a directory
+        if (action.kind() == Kind.MOVE) {
+            if (now.isPresent()) {
+                byte[] content =
+                        Versions.isSame(now, one.left) ? action.present().orElseThrow() : now.get();
+                writeAlone(Action.move(path, now, action.presentPath(), content), Optional.empty());
+            }
+            return now.isPresent();
+        } else if (action.present().isEmpty() && action.wanted().isEmpty()) { // a directory
             boolean isMade = action.kind() == Kind.MAKE_DIRECTORY;
             if (isMade != (target.files().kind(path) == SharedFiles.Kind.DIRECTORY)) {
                 return false;
@@ -202,9 +217,11 @@ final class PlanWriter {
         GuestPath guest = GuestPath.parse(step.action().path());
         for (ProxmoxRequest request : step.update().map(ApiUpdate::requests).orElse(List.of())) {
             if (guest != null && target.api().orElseThrow().wouldGarble(guest, request)) {
-                throw new RefusedException(
-                        "%s: pvesh would garble a value that is not ASCII on the way to %s"
-                                .formatted(nameOf(step.action()), guest.node()),
+                throw rejected(
+                        step.action(),
+                        List.of(request),
+                        "pvesh would garble a value that is not ASCII on the way to "
+                                + guest.node(),
                         "run the command on that node, or give --without-api");
             }
         }
@@ -222,7 +239,7 @@ final class PlanWriter {
     private static void requireAsPlanned(SharedFiles files, Action action) throws IOException {
         if (action.kind() != Kind.MAKE_DIRECTORY) {
             RestorationPlan.requireUnchanged(
-                    action.path(), action.present(), files.readIfFile(action.path()));
+                    action.presentPath(), action.present(), files.readIfFile(action.presentPath()));
         }
     }
 
@@ -246,6 +263,12 @@ final class PlanWriter {
         if (guest != null && (action.kind() == Kind.DELETE || changesSlot)) {
             target.api().ifPresent(ProxmoxApi::forget);
             target.requireStopped(guest);
+        } else if (action.kind() == Kind.MOVE) {
+            target.api().ifPresent(ProxmoxApi::forget);
+            GuestPath source = GuestPath.parse(action.presentPath());
+            if (target.mayRun(source)) {
+                target.requireStopped(source);
+            }
         }
     }
 
@@ -271,6 +294,12 @@ final class PlanWriter {
             case DELETE -> files.delete(action.path());
             case MAKE_DIRECTORY -> files.makeDirectory(action.path());
             case CREATE, REPLACE -> files.replace(action.path(), action.content());
+            case MOVE -> {
+                if (files.move(action.presentPath(), action.path())
+                        && !Versions.isSame(action.present(), action.wanted())) {
+                    files.replace(action.path(), action.content());
+                }
+            }
         }
         if (!Versions.isSame(action.wanted(), read(action))) {
             throw new RefusedException(
@@ -290,11 +319,25 @@ final class PlanWriter {
         requireAsPlanned(target.files(), action);
         begin(action, Optional.of(update), action.wanted());
         announced.accept(action);
-        try {
-            send(action, update);
-        } catch (IOException rejected) {
-            recover(action, update, rejected.getMessage());
-            return;
+        List<ProxmoxRequest> requests = new ArrayList<>(update.requests());
+        update.digest()
+                .ifPresent(digest -> requests.set(0, requests.get(0).with("digest", digest)));
+        for (ProxmoxRequest request : requests) {
+            try {
+                target.api().orElseThrow().send(request);
+            } catch (IOException refused) {
+                if (!writesInstead(action, update, refused.getMessage())) {
+                    throw rejected(
+                            action,
+                            List.of(request),
+                            refused.getMessage(),
+                            cleanUp(action, update)
+                                    ? "--without-api writes its file directly"
+                                    : "a part may be pending: " + whereToLook(action));
+                }
+                return;
+            }
+            begin(action, Optional.of(update), read(action));
         }
         Polling.await(
                 ARRIVES_WITHIN, () -> update.missedIn(update.completed(read(action))).isEmpty());
@@ -302,43 +345,46 @@ final class PlanWriter {
         Optional<byte[]> result = read(action);
         begin(action, Optional.of(update), result);
         List<String> missed = update.missedIn(result);
-        if (!missed.isEmpty()) {
-            throw new RefusedException(
-                    "%s: Proxmox accepted the request, but did not set %s as planned"
-                            .formatted(nameOf(action), String.join(", ", missed)),
+        if (missed.isEmpty()) {
+            remarks.addAll(update.remarksOn(result));
+        } else if (!Versions.isSame(result, action.present())
+                || !writesInstead(action, update, ApiUpdate.IGNORED)) {
+            throw rejected(
+                    action,
+                    requests,
+                    "Proxmox accepted the request, but did not set %s as planned"
+                            .formatted(String.join(", ", missed)),
                     whereToLook(action));
         }
-        remarks.addAll(update.remarksOn(result));
     }
 
-    private void send(Action action, ApiUpdate update) throws IOException {
-        List<ProxmoxRequest> requests = new ArrayList<>(update.requests());
-        update.digest()
-                .ifPresent(digest -> requests.set(0, requests.get(0).with("digest", digest)));
-        for (ProxmoxRequest request : requests) {
-            target.api().orElseThrow().send(request);
-            begin(action, Optional.of(update), read(action));
-        }
+    private RefusedException rejected(
+            Action action, List<ProxmoxRequest> requests, String why, String remedy) {
+        String reason = nameOf(action) + ": " + why;
+        rejection = Optional.of(new Rejection(action.path(), requests, reason));
+        return new RefusedException(reason, remedy);
     }
 
-    /** Writes the file if the API cannot create its content; otherwise fails. */
-    private void recover(Action action, ApiUpdate update, String rejection) throws IOException {
+    /** Writes the file if the API cannot create its content. Returns whether it has. */
+    private boolean writesInstead(Action action, ApiUpdate update, String why) throws IOException {
         Optional<byte[]> now = read(action);
         Optional<byte[]> left = begun.get(action.path()).left;
         if (!earlier.containsKey(action.path())
-                || !update.isBeyondApi(rejection, earlier.get(action.path()))
+                || !update.isBeyondApi(why, earlier.get(action.path()))
                 || !Versions.isSame(update.takenBack(left, now), action.present())) {
-            throw new RefusedException(
-                    nameOf(action) + ": " + rejection,
-                    cleanUp(action, update)
-                            ? "--without-api writes its file directly"
-                            : "a part may be pending: " + whereToLook(action));
+            return false;
         }
         writeAlone(replacement(action.path(), now, action.wanted()), Optional.empty());
         begin(action, Optional.of(update), action.wanted());
         remarks.add(
-                "%s was written directly, because the API cannot create what it had (%s)"
-                        .formatted(nameOf(action), rejection));
+                "%s was written directly, because the API cannot express that (%s)%s"
+                        .formatted(
+                                nameOf(action),
+                                why,
+                                update.changesOnlyFile()
+                                        ? ""
+                                        : "; a running guest gets it at its next start"));
+        return true;
     }
 
     /** Discards what a refused request has left. Returns whether that has succeeded. */

@@ -5,7 +5,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,22 +14,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.FileDifference;
-import org.jpmxcfs.fuse.history.GuestLives;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
 import org.jpmxcfs.fuse.proxmox.Subnet;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.FailureText;
@@ -49,6 +50,7 @@ import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 public final class RestorationPlan {
     private final RestorationTarget target;
     private final List<Action> actions;
+    private final Set<String> direct;
     private final Set<String> kept;
     private final List<String> notes;
     private final List<String> remarks = new ArrayList<>();
@@ -58,7 +60,9 @@ public final class RestorationPlan {
         DELETE,
         MAKE_DIRECTORY,
         CREATE,
-        REPLACE;
+        REPLACE,
+        /** The configuration of a guest goes to the directory of another node. */
+        MOVE;
 
         /** Its name in JSON. */
         public String word() {
@@ -70,6 +74,7 @@ public final class RestorationPlan {
      * One change of the tree.
      *
      * @param content null for directories and deletions
+     * @param presentPath differs from the path only for a move
      * @param present the content when the plan was made; empty if there was no file
      * @param refusal why it will not be carried out, with the remedy
      */
@@ -77,14 +82,19 @@ public final class RestorationPlan {
             Kind kind,
             String path,
             byte[] content,
+            String presentPath,
             Optional<byte[]> present,
             Optional<String> refusal) {
         Action(Kind kind, String path, byte[] content, Optional<byte[]> present) {
-            this(kind, path, content, present, Optional.empty());
+            this(kind, path, content, path, present, Optional.empty());
+        }
+
+        static Action move(String from, Optional<byte[]> present, String to, byte[] content) {
+            return new Action(Kind.MOVE, to, content, from, present, Optional.empty());
         }
 
         Action refused(String why) {
-            return new Action(kind, path, content, present, Optional.of(why));
+            return new Action(kind, path, content, presentPath, present, Optional.of(why));
         }
 
         /** The present size; 0 if there is no file. */
@@ -118,12 +128,42 @@ public final class RestorationPlan {
      */
     public record Step(Action action, Optional<ApiUpdate> update) {}
 
+    /** Why actions were not carried out, for users. */
+    public record Failure(String reason, Optional<Rejection> rejection) {}
+
+    /**
+     * The requests for a file that Proxmox has not carried out.
+     *
+     * @param reason Proxmox's, without a remedy
+     */
+    public record Rejection(String path, List<ProxmoxRequest> requests, String reason) {}
+
+    /** The guests at the paths in {@code direct} are written without the API. */
     RestorationPlan(
-            RestorationTarget target, List<Action> actions, Set<String> kept, List<String> notes) {
+            RestorationTarget target,
+            List<Action> actions,
+            Set<String> direct,
+            Set<String> kept,
+            List<String> notes) {
         this.target = target;
         this.actions = List.copyOf(actions);
+        this.direct = Set.copyOf(direct);
         this.kept = Set.copyOf(kept);
-        this.notes = List.copyOf(notes);
+        this.notes = Stream.concat(notes.stream(), wayOfGuests().stream()).toList();
+    }
+
+    /** Says which guests do not get their settings through the API, although there is one. */
+    private Optional<String> wayOfGuests() {
+        List<Action> ofGuests =
+                actions.stream()
+                        .filter(it -> target.api().isPresent() && it.kind == Kind.REPLACE)
+                        .filter(it -> it.refusal.isEmpty() && GuestPath.parse(it.path) != null)
+                        .toList();
+        return StepOrder.of(ofGuests, direct, target).stream()
+                .filter(step -> step.update.isEmpty())
+                .map(step -> ObjectFile.keyOf(GuestPath.parse(step.action.path)).toString())
+                .reduce((one, other) -> one + ", " + other)
+                .map(guests -> guests + ": written as a file, without Proxmox's API");
     }
 
     /** Plans to restore a path as of a moment. If exact, files that were created since then go. */
@@ -133,13 +173,13 @@ public final class RestorationPlan {
             Moment moment,
             RestorationTarget now,
             boolean isExact,
-            GuestLives lives,
+            GuestHistory guests,
             ProgressListener progress)
             throws IOException {
         try (PastState then = past.at(moment, progress)) {
             RestorationPlan plan =
                     new ActionPlanner(now, isExact)
-                            .plan(then, path, past.isAlone(), lives, StateFiles.in(past));
+                            .plan(then, path, past.isAlone(), guests, StateFiles.in(past));
             plan.actions.forEach(action -> plan.earlier.put(action.path, action.wanted()));
             return plan;
         }
@@ -158,20 +198,22 @@ public final class RestorationPlan {
     public static RestorationPlan of(
             SortedMap<String, byte[]> wanted, RestorationTarget target, boolean isExact)
             throws IOException {
-        return new ActionPlanner(target, isExact).plan(wanted, Collections.emptySortedMap());
+        return new ActionPlanner(target, isExact).plan(wanted);
     }
 
     /**
      * Plans to write files, to make directories, and to delete directories that would be empty.
      *
      * @param directories for each path, whether a directory is to be there
+     * @param direct the paths of the guests that are written without the API
      */
     public static RestorationPlan of(
             SortedMap<String, byte[]> files,
             SortedMap<String, Boolean> directories,
+            Set<String> direct,
             RestorationTarget target)
             throws IOException {
-        return new ActionPlanner(target, false).plan(files, directories);
+        return new ActionPlanner(target, false).plan(files, directories, direct);
     }
 
     /** Notes contents that files had once. The API need not accept them again. */
@@ -186,7 +228,7 @@ public final class RestorationPlan {
 
     /** All actions in the order in which they are carried out, each with its requests. */
     public List<Step> steps() {
-        return StepOrder.of(actions(), target);
+        return StepOrder.of(actions(), direct, target);
     }
 
     /** Paths that did not exist then or still hold true, and are kept. */
@@ -230,6 +272,7 @@ public final class RestorationPlan {
         Map<String, Optional<byte[]>> changes = new HashMap<>();
         for (Action action : actions()) {
             if (action.refusal.isEmpty()) {
+                changes.put(action.presentPath, Optional.empty());
                 changes.put(action.path, Optional.ofNullable(action.content));
             }
         }
@@ -276,24 +319,23 @@ public final class RestorationPlan {
      * changed. Returns why it failed; the actions that were passed to {@code done} have happened.
      */
     public Optional<String> carryOut(List<Action> together, Consumer<Action> done) {
-        return carryOut(together, done, next -> {});
+        return carryOut(together, done, next -> {}).map(Failure::reason);
     }
 
     /** The same; {@code announced} gets each request to the API, and each rollback, beforehand. */
-    public Optional<String> carryOut(
+    public Optional<Failure> carryOut(
             List<Action> together, Consumer<Action> done, Consumer<Action> announced) {
         Optional<String> obstacle =
                 together.stream().flatMap(action -> obstacle(action).stream()).findFirst();
         if (obstacle.isPresent()) {
-            return obstacle;
+            return Optional.of(new Failure(obstacle.get(), Optional.empty()));
         }
+        PlanWriter writer = new PlanWriter(target, earlier, announced);
         try {
-            remarks.addAll(
-                    new PlanWriter(target, earlier, announced)
-                            .write(StepOrder.of(together, target), done));
+            remarks.addAll(writer.write(StepOrder.of(together, direct, target), done));
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(reason(e));
+            return Optional.of(new Failure(reason(e), writer.rejection()));
         }
     }
 

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.undo.reversal.EditOrigins;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.RunningGuests;
@@ -26,6 +27,22 @@ public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
     /** Tells which volumes of a guest are known to be destroyed. */
     public Predicate<String> destroyedVolumes(GuestPath guest) {
         return volume -> api.filter(known -> known.isDestroyed(guest.node(), volume)).isPresent();
+    }
+
+    /** Whether a guest may run on the node of its file. A directory that is no node runs none. */
+    public boolean mayRun(GuestPath guest) {
+        return api.filter(it -> !it.lacksNode(guest.node()) && it.isRunning(guest).orElse(true))
+                .isPresent();
+    }
+
+    /**
+     * Whether a guest's file was only edited by hand, and the guest does not run with the result.
+     * The reverse is then an edit of the file, too: the API would plug what was never unplugged.
+     */
+    public boolean isEditWithoutEffect(GuestPath guest, EditOrigins origins) {
+        return origins.byHandSince()
+                .filter(time -> api.filter(it -> it.runsSince(guest, time)).isEmpty())
+                .isPresent();
     }
 
     /** Refuses a guest on which a task of Proxmox works, or has failed. */

@@ -16,12 +16,20 @@ import org.jpmxcfs.materializer.views.GuestPath;
 final class StepOrder {
     private StepOrder() {}
 
-    /** The actions with their requests, in the order to carry them out. */
-    static List<Step> of(List<Action> actions, RestorationTarget target) {
+    /**
+     * The actions with their requests, in the order to carry them out.
+     *
+     * @param direct the paths that get no requests
+     */
+    static List<Step> of(List<Action> actions, Set<String> direct, RestorationTarget target) {
         List<Step> steps = new ArrayList<>();
         for (Action action : actions) {
             Optional<ApiUpdate> update =
                     target.api()
+                            .filter(
+                                    api ->
+                                            action.kind() != Kind.MOVE
+                                                    && !direct.contains(action.path()))
                             .flatMap(
                                     api ->
                                             ApiUpdate.of(
@@ -61,6 +69,7 @@ final class StepOrder {
         Action action = step.action();
         boolean isNeeded =
                 (action.kind() == Kind.CREATE && isOfGuest(step))
+                        || action.kind() == Kind.MOVE
                         || action.kind() == Kind.MAKE_DIRECTORY;
         return mayNameGuests && isNeeded ? Phase.PREREQUISITE_FILES : Phase.FILES;
     }

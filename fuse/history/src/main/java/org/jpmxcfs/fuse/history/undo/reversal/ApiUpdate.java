@@ -13,6 +13,10 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * is empty where the file does not exist. Implementations are pure.
  */
 public interface ApiUpdate {
+
+    /** Stands for a rejection if the requests were accepted, and have left the file as it was. */
+    String IGNORED = "Proxmox ignores it";
+
     /** The update of a file; empty if the API has no way, so that the file is written directly. */
     static Optional<ApiUpdate> of(String path, Optional<byte[]> present, Optional<byte[]> wanted) {
         GuestPath guest = GuestPath.parse(path);

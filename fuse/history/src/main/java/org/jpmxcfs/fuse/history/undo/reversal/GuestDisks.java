@@ -36,6 +36,7 @@ final class GuestDisks {
     private final GuestSettings after;
     private final GuestSettings present;
     private final VolumeFacts volumes;
+    private final EditOrigins origins;
     private final List<String> notes = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
     private final List<RefusedException> obstacles = new ArrayList<>();
@@ -45,13 +46,15 @@ final class GuestDisks {
             GuestSettings before,
             GuestSettings after,
             GuestSettings present,
-            VolumeFacts volumes) {
+            VolumeFacts volumes,
+            EditOrigins origins) {
         this.guest = guest;
         this.key = present.key();
         this.before = before;
         this.after = after;
         this.present = present;
         this.volumes = volumes;
+        this.origins = origins;
     }
 
     List<String> notes() {
@@ -125,6 +128,12 @@ final class GuestDisks {
         if (!current.equals(Optional.of(source))
                 && !current.equals(Optional.of(volumes.copies().getOrDefault(source, source)))) {
             throw ConflictException.ofSetting(key, slot);
+        }
+        if (origins.isEdit(slot)
+                && current.equals(Optional.of(source))
+                && MEASURED.stream()
+                        .allMatch(it -> hasSame(it, change.after().orElseThrow(), now.get()))) {
+            return SettingReversal.of(key, change, now); // an editor resizes no volume
         }
         String old = change.before().orElseThrow();
         for (String option : MEASURED.stream().sorted().toList()) {
@@ -224,7 +233,10 @@ final class GuestDisks {
             obstacle = ofUnlisted(disk);
         }
         obstacle.ifPresent(obstacles::add);
-        if (obstacle.isEmpty() && !present.names(disk) && !isReplacedByDispensable(disk)) {
+        if (obstacle.isEmpty()
+                && !present.names(disk)
+                && !isReplacedByDispensable(disk)
+                && !origins.isEdit(disk.setting())) {
             notes.add("%s: check that %s still exists".formatted(key, volume));
         }
         return obstacle.isEmpty();
@@ -297,7 +309,9 @@ final class GuestDisks {
         }
         for (Disk disk : Disk.in(present.all())) {
             boolean isDispensable =
-                    !before.names(disk) && volumes.dispensable().contains(disk.volume());
+                    !before.names(disk)
+                            && (volumes.dispensable().contains(disk.volume())
+                                    || isAddedByEdit(disk));
             boolean isBorrowed =
                     !before.names(disk) && volumes.otherGuests().containsKey(disk.volume());
             if (isDispensable && !disk.isAttached()) {
@@ -327,6 +341,16 @@ final class GuestDisks {
         }
         noteSwap(result);
         return result;
+    }
+
+    /** An editor allocates nothing, so its line can go. A volume in another's place has data. */
+    private boolean isAddedByEdit(Disk disk) {
+        return origins.isEdit(disk.setting())
+                && after.find(disk.volume())
+                        .filter(it -> it.setting().equals(disk.setting()))
+                        .isPresent()
+                && (!disk.isAttached()
+                        || sourceOf(disk.setting(), before.get(disk.setting())).isEmpty());
     }
 
     /** A disk that was moved, and then put on another bus, looks like two unrelated ones. */

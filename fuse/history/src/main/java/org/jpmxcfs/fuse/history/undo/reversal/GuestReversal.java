@@ -3,6 +3,8 @@ package org.jpmxcfs.fuse.history.undo.reversal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.Device;
 import org.jpmxcfs.fuse.proxmox.Disk;
@@ -19,7 +21,8 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * Takes a change back in the configuration of a guest.
  *
  * <p>The file only describes data that lie on a storage. So snapshots stay as they were taken,
- * Proxmox's own state, such as a lock, stays, and {@link GuestDisks} decides about disks.
+ * Proxmox's own state, such as a lock, stays, and {@link GuestDisks} decides about disks. What
+ * another program has only {@linkplain EditOrigins edited} comes back as it was, except a lock.
  */
 public final class GuestReversal {
     private static final String TEMPLATE = "template";
@@ -29,14 +32,16 @@ public final class GuestReversal {
     private final GuestPath guest;
     private final ObjectKey key;
     private final VolumeFacts volumes;
+    private final EditOrigins origins;
     private final boolean isUndo;
     private final List<String> notes = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
 
-    private GuestReversal(Versions file, VolumeFacts volumes, boolean isUndo) {
+    private GuestReversal(Versions file, VolumeFacts volumes, EditOrigins origins, boolean isUndo) {
         this.guest = GuestPath.parse(file.path());
         this.key = ObjectFile.keyOf(guest);
         this.volumes = volumes;
+        this.origins = origins;
         this.isUndo = isUndo;
     }
 
@@ -45,18 +50,18 @@ public final class GuestReversal {
      *
      * @throws RefusedException if the change has moved, exchanged or freed data
      */
-    public static Reversal of(Versions file, VolumeFacts volumes)
+    public static Reversal of(Versions file, VolumeFacts volumes, EditOrigins origins)
             throws ConflictException, RefusedException {
-        return new GuestReversal(file, volumes, true).reversal(file);
+        return new GuestReversal(file, volumes, origins, true).reversal(file);
     }
 
     /**
      * The present configuration with the settings of the version {@code before}. A disk that cannot
      * go back stays as it is, with a note and a finding.
      */
-    public static Reversal restored(Versions file, VolumeFacts volumes)
+    public static Reversal restored(Versions file, VolumeFacts volumes, EditOrigins origins)
             throws ConflictException, RefusedException {
-        return new GuestReversal(file, volumes, false).reversal(file);
+        return new GuestReversal(file, volumes, origins, false).reversal(file);
     }
 
     /** Whether a setting of a change is set back, and keeps its value only until a restart. */
@@ -126,7 +131,10 @@ public final class GuestReversal {
         // has the pending value only looks like that.
         // Beside an edit, it is a side effect, and the value stays that of whoever chose it.
         boolean mayHaveApplied =
-                isUndo && !volumes.hasReplacedData() && !before.get().isEditedIn(after.get());
+                isUndo
+                        && origins.byHandSince().isEmpty()
+                        && !volumes.hasReplacedData()
+                        && !before.get().isEditedIn(after.get());
         GuestSettings earlier =
                 mayHaveApplied ? before.get().withoutAppliedIn(after.get()) : before.get();
         ObjectFile result = edited(earlier, after.get(), present.get());
@@ -226,13 +234,13 @@ public final class GuestReversal {
 
     private ObjectFile edited(GuestSettings before, GuestSettings after, GuestSettings present)
             throws ConflictException, RefusedException {
-        if (isTemplate(after) && !isTemplate(before)) {
+        if (isTemplate(after) && !isTemplate(before) && !origins.isEdit(TEMPLATE)) {
             throw new RefusedException(
                     key + " has become a template, and its disks with it",
-                    "'%s clone %d NEWID --full' on %s makes a guest of it"
+                    "'%s clone %d $(pvesh get /cluster/nextid) --full' on %s makes a guest of it"
                             .formatted(guest.type().command(), guest.id(), guest.node()));
         }
-        GuestDisks disks = new GuestDisks(guest, before, after, present, volumes);
+        GuestDisks disks = new GuestDisks(guest, before, after, present, volumes, origins);
         GuestSettings result = new GuestSettings(key, present.file().spelledLike(before.file()));
         for (SettingChange change : before.changesTo(after)) {
             String name = change.name();
@@ -246,19 +254,62 @@ public final class GuestReversal {
         result = withBootableDevices(before, after, present, disks.withUnused(result));
         ObjectFile file = result.file();
         for (ObjectChange change : before.file().changesTo(after.file())) {
-            if (change.key().isSnapshot()) {
+            ObjectKey section = change.key();
+            if (section.isSnapshot()) {
                 file = revertedSnapshot(change, before, after, file, disks);
-            } else if (change.key().isUnknownSection()) {
-                notes.add(
-                        change.key() + " stays as it is: this unknown section may record a state");
+            } else if (GuestSettings.isOwnSection(section)) {
+                continue;
+            } else if (origins.isEdit(section)
+                    && file.find(section).equals(after.file().find(section))) {
+                file = FileReversal.reverted(change, before.file(), after.file(), file);
+            } else if (section.isUnknownSection()) {
+                notes.add(section + " stays as it is: this unknown section may record a state");
             }
         }
+        file = withEditedLines(before, after, present, new GuestSettings(key, file)).file();
         notes.addAll(disks.notes());
         findings.addAll(disks.findings());
         for (RefusedException obstacle : disks.obstacles()) {
             report(obstacle);
         }
         return file;
+    }
+
+    /** Sets back what the chosen values do not show: state, and which values were pending. */
+    private GuestSettings withEditedLines(
+            GuestSettings before,
+            GuestSettings after,
+            GuestSettings present,
+            GuestSettings planned) {
+        Set<String> names = new TreeSet<>(before.active().keySet());
+        names.addAll(before.all().keySet());
+        names.addAll(after.active().keySet());
+        names.remove(GuestSettings.LOCK);
+        GuestSettings result = planned;
+        for (String name : names) {
+            Optional<String> old = before.active(name);
+            if (!origins.isEdit(name) || !present.active(name).equals(after.active(name))) {
+                continue;
+            } else if (!GuestSettings.isState(name)) {
+                if (present.get(name).equals(after.get(name))
+                        && result.get(name).equals(before.get(name))) {
+                    result = result.withSettingOf(before, name);
+                }
+            } else if (!name.equals(GuestSettings.PARENT) || !isLost(old, before, result)) {
+                result = new GuestSettings(key, result.file().with(key, name, old));
+            }
+        }
+        return result;
+    }
+
+    /** Whether a snapshot that the guest had does not come back. */
+    private boolean isLost(Optional<String> snapshot, GuestSettings before, GuestSettings planned) {
+        return snapshot.map(name -> key.withSection(ObjectKey.SNAPSHOT + name))
+                .filter(
+                        it ->
+                                before.file().find(it).isPresent()
+                                        && planned.file().find(it).isEmpty())
+                .isPresent();
     }
 
     /** An undo takes a change back as a whole or not at all. */
@@ -284,6 +335,7 @@ public final class GuestReversal {
                             .formatted(key, name));
         }
         if (name.equals(GENERATION)
+                && !origins.isEdit(name)
                 && Stream.of(change.before(), change.after()).allMatch(GuestReversal::isUuid)) {
             notes.add(
                     "%s: %s stays; its old value would hide from the guest that its data changed"
@@ -335,20 +387,32 @@ public final class GuestReversal {
             throws ConflictException {
         String name = change.key().section().substring(ObjectKey.SNAPSHOT.length());
         Optional<ConfigObject> now = present.find(change.key());
-        if (change.effect() == ObjectChange.Effect.REMOVED) {
+        boolean isEdit = origins.isEdit(change.key());
+        if (isEdit
+                && change.effect() != ObjectChange.Effect.CHANGED
+                && !hasLostData(change, before)) {
+            return FileReversal.reverted(change, before.file(), after.file(), present);
+        } else if (change.effect() == ObjectChange.Effect.REMOVED
+                && origins.isUnknown(change.key())) {
+            String doubt =
+                    "%s: the snapshot %s does not come back, as it is unknown whether Proxmox has deleted it; if not, undo that change with --force"
+                            .formatted(key, name);
+            notes.add(doubt);
+            findings.add(doubt);
+        } else if (change.effect() == ObjectChange.Effect.REMOVED) {
             notes.add(
                     "%s: the snapshot %s does not come back; its data are gone"
                             .formatted(key, name));
         } else if (change.effect() == ObjectChange.Effect.ADDED && now.isPresent()) {
             notes.add("%s: the snapshot %s stays".formatted(key, name));
-        } else if (now.isPresent() && change.setting("snaptime").isEmpty()) {
+        } else if (now.isPresent() && (isEdit || change.setting("snaptime").isEmpty())) {
             // The same snapshot was edited. With another time it is another one of that name.
             List<SettingChange> edits = new ArrayList<>();
             for (SettingChange setting : change.settings()) {
                 boolean goesBack =
                         GuestDisks.isExchange(setting)
                                 ? disks.canExchange(change.key(), setting)
-                                : !GuestSettings.isState(setting.name());
+                                : isEdit || !GuestSettings.isState(setting.name());
                 if (goesBack) {
                     edits.add(setting);
                 }
@@ -357,5 +421,13 @@ public final class GuestReversal {
             return FileReversal.reverted(edit, before.file(), after.file(), present);
         }
         return present;
+    }
+
+    /** Whether a volume of a snapshot that an edit has removed was freed since. */
+    private boolean hasLostData(ObjectChange snapshot, GuestSettings before) {
+        return before.file().find(snapshot.key()).stream()
+                .flatMap(section -> Disk.in(section.settings()).stream())
+                .map(Disk::volume)
+                .anyMatch(volumes.isMissing().or(volumes.createdLater()::contains));
     }
 }

@@ -30,6 +30,7 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
     public static final String LOCK = "lock";
 
     public static final String BOOT = "boot";
+    static final String PARENT = "parent";
     static final String PROTECTION = "protection";
 
     /** Lists the settings whose removal is pending; a leading '!' forces it. */
@@ -43,6 +44,11 @@ public record GuestSettings(ObjectKey key, ObjectFile file) {
 
     public static boolean isState(String setting) {
         return KnownSettings.ofGuest(setting).is(Trait.STATE);
+    }
+
+    /** Whether a key is that of a guest itself, or of its pending changes. */
+    public static boolean isOwnSection(ObjectKey key) {
+        return key.kind().isGuest() && List.of("", ObjectKey.PENDING).contains(key.section());
     }
 
     /** All chosen settings, without Proxmox's own state. */

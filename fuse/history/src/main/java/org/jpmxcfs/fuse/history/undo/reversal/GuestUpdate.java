@@ -1,11 +1,14 @@
 package org.jpmxcfs.fuse.history.undo.reversal;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.GuestIdentity;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
@@ -20,6 +23,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.materializer.views.GuestType;
 
 /**
  * The way from a guest's present settings to the wanted ones, as requests to Proxmox's API and a
@@ -27,6 +31,15 @@ import org.jpmxcfs.materializer.views.GuestPath;
  */
 public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings wanted)
         implements ApiUpdate {
+
+    /** Proxmox edits no container that lacks this. */
+    private static final String ARCH = "arch";
+
+    /** Proxmox's words for a setting or a value outside its schema. */
+    private static final Pattern OUTSIDE_SCHEMA =
+            Pattern.compile(
+                    "[Uu]nknown option|not defined in schema|invalid format|type check|" + IGNORED);
+
     /** Empty unless both contents exist and can be read as a guest. */
     public static Optional<GuestUpdate> of(
             GuestPath guest, Optional<byte[]> present, Optional<byte[]> wanted) {
@@ -41,7 +54,15 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
     boolean needsApi() {
         return !requests().isEmpty()
                 && !exchangesDisk()
+                && !isEmptied()
                 && present.file().otherLines().equals(wanted.file().otherLines());
+    }
+
+    private boolean isEmptied() {
+        return present.all().isEmpty()
+                || (guest.type() != GuestType.QEMU
+                        && present.get(ARCH).isEmpty()
+                        && wanted.get(ARCH).isPresent());
     }
 
     @Override
@@ -83,16 +104,24 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
 
     @Override
     public List<String> remarksOn(Optional<byte[]> read) {
-        List<String> pending =
-                GuestSettings.read(guest, read).map(this::pendingIn).orElse(List.of());
-        return pending.isEmpty()
-                ? List.of()
-                : List.of(
-                        "%s: %s %s pending until the guest restarts"
-                                .formatted(
-                                        present.key(),
-                                        String.join(", ", pending),
-                                        pending.size() == 1 ? "is" : "are"));
+        Optional<GuestSettings> result = GuestSettings.read(guest, read);
+        List<String> pending = result.map(this::pendingIn).orElse(List.of());
+        List<String> dropped = result.map(this::droppedIn).orElse(List.of());
+        List<String> remarks = new ArrayList<>();
+        if (!pending.isEmpty()) {
+            remarks.add(
+                    "%s: %s %s pending until the guest restarts"
+                            .formatted(
+                                    present.key(),
+                                    String.join(", ", pending),
+                                    pending.size() == 1 ? "is" : "are"));
+        }
+        if (!dropped.isEmpty()) {
+            remarks.add(
+                    "%s: Proxmox's save also removed %s"
+                            .formatted(present.key(), Printable.line(String.join(", ", dropped))));
+        }
+        return remarks;
     }
 
     @Override
@@ -111,6 +140,12 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
             }
         }
         return result.file().content();
+    }
+
+    /** Proxmox can neither set nor remove a line that it cannot read. */
+    @Override
+    public boolean isBeyondApi(String rejection, Optional<byte[]> earlier) {
+        return OUTSIDE_SCHEMA.matcher(rejection).find();
     }
 
     /** Reverts the pending changes of a refused request, which the next edit would apply. */
@@ -216,17 +251,55 @@ public record GuestUpdate(GuestPath guest, GuestSettings present, GuestSettings 
         ObjectFile file = result.file();
         for (ObjectChange change : present.file().changesTo(wanted.file())) {
             Optional<ConfigObject> snapshot = wanted.file().find(change.key());
-            if (change.key().isSnapshot() && snapshot.isPresent()) {
-                file = file.with(snapshot.get());
+            if (change.key().isSnapshot()) {
+                file =
+                        snapshot.isPresent()
+                                ? file.with(snapshot.get())
+                                : file.without(change.key());
             }
+        }
+        if (changesParent()) {
+            file =
+                    file.with(
+                            wanted.key(),
+                            GuestSettings.PARENT,
+                            wanted.active(GuestSettings.PARENT));
         }
         return file;
     }
 
+    /** Whether requests would leave the guest half repaired: it is emptied, or snapshots differ. */
+    public boolean needsFile() {
+        return isEmptied()
+                || changesParent()
+                || present.file().changesTo(wanted.file()).stream()
+                        .anyMatch(
+                                it ->
+                                        it.key().isSnapshot()
+                                                && it.effect() != ObjectChange.Effect.CHANGED);
+    }
+
+    private boolean changesParent() {
+        return !present.active(GuestSettings.PARENT).equals(wanted.active(GuestSettings.PARENT));
+    }
+
+    /** The settings outside the plan that are gone: a save drops what Proxmox cannot read. */
+    private List<String> droppedIn(GuestSettings read) {
+        return wanted.all().keySet().stream()
+                .filter(name -> !Disk.isUnused(name) && !name.equals(GuestSettings.BOOT))
+                .filter(
+                        name ->
+                                read.get(name).isEmpty()
+                                        && present.get(name).equals(wanted.get(name)))
+                .toList();
+    }
+
     /** The settings that are not as wanted in a version that was read back, changed or not. */
     public List<String> missedIn(GuestSettings read) {
+        List<String> dropped = droppedIn(read);
         return wanted.changesTo(read).stream()
                 .map(SettingChange::name)
+                .filter(name -> !dropped.contains(name))
                 .filter(name -> !Disk.isUnused(name)) // Proxmox chooses their numbers
                 .filter(name -> !isNewDefault(name))
                 .filter(name -> !GuestValues.isSame(name, read.get(name), wanted.get(name)))

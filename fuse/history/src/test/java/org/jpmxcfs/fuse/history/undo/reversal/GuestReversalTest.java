@@ -138,7 +138,8 @@ class GuestReversalTest {
         String message =
                 assertThrows(RefusedException.class, () -> reversed(before, after, after))
                         .getMessage();
-        Reversal restored = GuestReversal.restored(versions(before, after, after), FACTS);
+        Reversal restored =
+                GuestReversal.restored(versions(before, after, after), FACTS, EditOrigins.PROXMOX);
 
         assertTrue(message.contains(withVolumes(reason)), message);
         assertEquals(disks(withVolumes(after)), disks(ShortForm.of(restored.content())), what);
@@ -153,7 +154,7 @@ class GuestReversalTest {
         String present = "cores: 1|mp0: $A|";
         Versions file = versions("cores: 1||[PENDING]|mp0: nas:8|", present, present);
 
-        Reversal restored = GuestReversal.restored(file, FACTS);
+        Reversal restored = GuestReversal.restored(file, FACTS, EditOrigins.PROXMOX);
 
         assertEquals(withVolumes(present), ShortForm.of(restored.content()));
     }
@@ -216,7 +217,7 @@ class GuestReversalTest {
 
     private static Reversal reversed(String before, String after, String present)
             throws ConflictException, RefusedException {
-        return GuestReversal.of(versions(before, after, present), FACTS);
+        return GuestReversal.of(versions(before, after, present), FACTS, EditOrigins.PROXMOX);
     }
 
     private static Versions versions(String before, String after, String present) {
