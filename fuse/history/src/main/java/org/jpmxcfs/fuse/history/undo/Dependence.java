@@ -115,15 +115,13 @@ final class Dependence {
         conclude(forced);
     }
 
-    /** What the change created or removed must not have been removed or created again. */
+    /** An object of the change must not have been removed or created again since. */
     private void checkOwnObjects(boolean writes) throws IOException {
         for (ChangedFile file : change.files()) {
             for (ObjectChange own : NameUse.ofNamedObjects(file.objects())) {
                 // FileUndo follows the life of a guest.
-                if (!own.key().kind().isGuest()
-                        && (own.effect() == Effect.REMOVED
-                                || (own.effect() == Effect.ADDED && writes))) {
-                    addLife(eventsOf(own.key()), "", false);
+                if (!own.key().kind().isGuest() && (own.effect() == Effect.REMOVED || writes)) {
+                    addLife(eventsOf(own.key()), "", own.effect() == Effect.CHANGED);
                 }
             }
         }

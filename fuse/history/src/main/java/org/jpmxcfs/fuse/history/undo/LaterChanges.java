@@ -104,7 +104,7 @@ final class LaterChanges {
                 .filter(
                         later ->
                                 object.isEmpty()
-                                        || decidesAll(later, object.get())
+                                        || replacesGuest(later)
                                         || touches(later.file, object.get(), setting))
                 .map(Later::head)
                 .toList();
@@ -175,7 +175,7 @@ final class LaterChanges {
                 all.stream()
                         .filter(
                                 later ->
-                                        decidesAll(later, place.key)
+                                        replacesGuest(later)
                                                 || touches(
                                                         later.file,
                                                         place.key,
@@ -194,14 +194,14 @@ final class LaterChanges {
             List<String> before =
                     items.touchedBy(planned, change == null ? planned.before() : change.before());
             List<String> after = change == null ? before : items.touchedBy(planned, change.after());
-            if (before.equals(after) && !decidesAll(later, place.key)) {
+            if (before.equals(after) && !replacesGuest(later)) {
                 continue;
             }
             int undoneFrom = standing.stream().map(Step::before).toList().lastIndexOf(after);
             // An undo may take back several changes, and an ordinary edit only the last one.
             boolean cancels =
                     later.head.undo().isPresent()
-                            || (undoneFrom == standing.size() - 1 && !decidesAll(later, place.key));
+                            || (undoneFrom == standing.size() - 1 && !replacesGuest(later));
             if (undoneFrom >= 0 && cancels) {
                 standing.subList(undoneFrom, standing.size()).clear();
             } else {
@@ -209,19 +209,6 @@ final class LaterChanges {
             }
         }
         return standing;
-    }
-
-    /**
-     * Whether a change sets all settings of an object: a rollback, restore, creation or removal.
-     */
-    private static boolean decidesAll(Later later, ObjectKey key) {
-        boolean comesOrGoes =
-                later.file.objects().stream()
-                        .anyMatch(
-                                object ->
-                                        object.key().equals(key)
-                                                && object.effect() != ObjectChange.Effect.CHANGED);
-        return replacesGuest(later) || (comesOrGoes && !key.kind().isGuest());
     }
 
     /** A rollback or restore chooses all settings of its source, also those that stay the same. */

@@ -67,12 +67,6 @@ final class NewFindings {
                 addFirewall(draft, action.path(), findings);
             } else if (guest != null && action.kind() == RestorationPlan.Kind.REPLACE) {
                 addReactivatedCards(draft, guest, action, findings);
-                if (lacksCores(guest, action.wanted()) && !lacksCores(guest, action.present())) {
-                    String finding =
-                            ObjectFile.keyOf(guest)
-                                    + ": vcpus exceeds its cores, so it cannot start";
-                    add(finding, lacksCores(guest, earlier(guest.id())), draft, findings);
-                }
             } else if (guest == null && action.present().isPresent()) {
                 addSecrets(draft, action, findings);
             }
@@ -186,18 +180,6 @@ final class NewFindings {
                 }
             }
         }
-    }
-
-    /** Whether a VM has more vcpus than cores. The API accepts that, and QEMU does not. */
-    private static boolean lacksCores(GuestPath guest, Optional<byte[]> content) {
-        Map<String, String> settings =
-                GuestSettings.read(guest, content).map(GuestSettings::all).orElse(Map.of());
-        return count(settings, "vcpus") > count(settings, "sockets") * count(settings, "cores");
-    }
-
-    private static long count(Map<String, String> settings, String name) {
-        String value = settings.getOrDefault(name, "");
-        return value.matches("[1-9]\\d{0,8}") ? Long.parseLong(value) : 1;
     }
 
     /**

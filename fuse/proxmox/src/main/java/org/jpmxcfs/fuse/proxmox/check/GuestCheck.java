@@ -16,7 +16,7 @@ import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.check.GuestContext.Storage;
 import org.jpmxcfs.materializer.views.GuestType;
 
-/** Finds disks that a guest cannot reach, and what two guests have in common and must not. */
+/** Finds what keeps a guest from starting, and what two guests have in common and must not. */
 final class GuestCheck {
     private final GuestContext context;
     private final Map<Possession, Set<String>> owners = new HashMap<>();
@@ -33,6 +33,7 @@ final class GuestCheck {
         GuestCheck check = new GuestCheck(context);
         files.guests().forEach(check::checkStorages);
         files.guests().forEach(check::checkSlots);
+        files.guests().forEach(check::checkCores);
         files.guests().forEach(check::notePossessions);
         check.owners.entrySet().stream()
                 .filter(owned -> owned.getValue().size() > 1)
@@ -71,6 +72,18 @@ final class GuestCheck {
                                 .formatted(first, disk.setting(), Printable.name(disk.volume()));
                 add(guest, FindingCode.DUPLICATE_DISK, text, text, ConfigFiles.file(path));
             }
+        }
+    }
+
+    private void checkCores(GuestFacts guest) {
+        if (guest.lacksCores()) {
+            String text = "vcpus exceeds its cores, so it cannot start";
+            add(
+                    guest,
+                    FindingCode.CONFLICTING_SETTINGS,
+                    text,
+                    "vcpus",
+                    ConfigFiles.file(guest.path().toString()));
         }
     }
 

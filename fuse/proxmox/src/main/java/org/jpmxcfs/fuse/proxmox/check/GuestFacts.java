@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.References;
+import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -25,6 +26,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * @param devices the values of its disks and devices that are in effect, by setting
  * @param storages those of the volumes that are in effect
  * @param addresses the IP addresses in its settings
+ * @param lacksCores whether its next start would have more vcpus than cores
  */
 record GuestFacts(
         GuestPath path,
@@ -34,6 +36,7 @@ record GuestFacts(
         Map<String, String> devices,
         SortedSet<String> storages,
         Set<String> addresses,
+        boolean lacksCores,
         Claims claims) {
 
     /**
@@ -88,7 +91,23 @@ record GuestFacts(
                 devices,
                 storages,
                 Set.copyOf(addresses),
+                lacksCores(config),
                 claims);
+    }
+
+    /** The API accepts that, and QEMU does not. */
+    private static boolean lacksCores(GuestDefinition config) {
+        Map<String, String> next = config.active();
+        config.options().stream()
+                .filter(option -> option.section().equalsIgnoreCase("pending"))
+                .forEach(option -> next.put(option.field().name(), option.field().value()));
+        SectionFile.items(next.getOrDefault("delete", "").replace("!", "")).forEach(next::remove);
+        return count(next, "vcpus") > count(next, "sockets") * count(next, "cores");
+    }
+
+    private static long count(Map<String, String> settings, String name) {
+        String value = settings.getOrDefault(name, "");
+        return value.matches("[1-9]\\d{0,8}") ? Long.parseLong(value) : 1;
     }
 
     private static List<String> addressesIn(String value) {

@@ -271,6 +271,28 @@ class ConfigCheckTest {
     }
 
     @Test
+    void shouldFindMoreVcpusThanTheNextStartHasCores() {
+        List<String> finding = List.of(GUEST + ": vcpus exceeds its cores, so it cannot start");
+        Map<String, List<String>> findings =
+                Map.of(
+                        "vcpus: 2\n",
+                        finding,
+                        "cores: 2\nsockets: 2\nvcpus: 4\n",
+                        List.of(),
+                        "cores: 4\nvcpus: 4\n\n[PENDING]\ndelete: cores\n",
+                        finding,
+                        "vcpus: 2\n\n[PENDING]\ncores: 2\n\n[old]\nvcpus: 9\n",
+                        List.of());
+
+        findings.forEach(
+                (text, expected) ->
+                        assertEquals(
+                                expected,
+                                found(FindingCode.CONFLICTING_SETTINGS, Map.of(GUEST, text)),
+                                text));
+    }
+
+    @Test
     void shouldFindOneVolumeInTwoSlots() {
         String disks =
                 """
