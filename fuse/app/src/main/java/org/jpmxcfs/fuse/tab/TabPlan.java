@@ -84,7 +84,9 @@ public record TabPlan(
     static TabPlan of(
             String source, Change change, UndoPlan plan, AllowList allowed, GuestFinder guests)
             throws IOException {
-
+        if (!plan.remaining().isEmpty()) {
+            return forShell(source, change, "its undo would not repair all that it has broken");
+        }
         List<ObjectKey> shown = allowed.objectsOf(change).stream().map(ChangedObject::key).toList();
         List<Edit> edits = new ArrayList<>();
         List<Step> steps = new ArrayList<>();

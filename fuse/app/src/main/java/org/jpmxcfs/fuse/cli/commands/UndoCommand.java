@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.undo.SelectionPlan;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -137,6 +138,10 @@ public final class UndoCommand extends PrintingCommand {
         UndoOptions options =
                 new UndoOptions(isForced).withSettings(settings).withCascade(cascades);
         UndoDialogue dialogue = new UndoDialogue(out, err, json.isWanted(), isDry, yes::ask);
+        if (by.isPresent()) {
+            undoSelection(mount, target, options, dialogue);
+            return;
+        }
         Optional<UndoPlan> plan;
         try {
             plan =
@@ -144,15 +149,17 @@ public final class UndoCommand extends PrintingCommand {
                             mount.data(),
                             reading(),
                             history -> {
-                                if (word.isPresent()
-                                        && listsChoices(history, change, treePath.name())) {
+                                if (listsChoices(history, change, treePath.name())) {
                                     return Optional.empty();
                                 }
                                 return Optional.of(
                                         history.planUndo(
                                                 target,
                                                 options,
-                                                choice(history, change, treePath.name())));
+                                                choice(
+                                                        history,
+                                                        change.orElseThrow(),
+                                                        treePath.name())));
                             });
         } catch (RefusedException refused) {
             plan = Optional.of(dialogue.offer(refused, yes.willAsk()));
@@ -162,18 +169,36 @@ public final class UndoCommand extends PrintingCommand {
         }
     }
 
-    private HistoryReader.UndoChoice choice(
-            HistoryReader history, Optional<Moment> change, String treePath) throws IOException {
-        if (change.isEmpty()) {
-            ChangeFilter filter =
-                    new ChangeFilter(history.bound(since), history.bound(until), by, any -> true);
-            history.view()
-                    .coverage()
-                    .caveat(ChangeQuery.of(Subject.OfPath.EVERYTHING, filter))
-                    .ifPresent(this::note);
-            return undo -> undo.ofAll(filter);
-        }
-        long number = history.numberOf(change.get());
+    private void undoSelection(
+            LiveMount mount, RestorationTarget target, UndoOptions options, UndoDialogue dialogue)
+            throws IOException {
+        ChangeFilter filter = NodeHistory.read(mount.data(), reading(), this::selection);
+        SelectionPlan.Planner planner =
+                retry ->
+                        NodeHistory.read(
+                                mount.data(),
+                                reading(),
+                                history ->
+                                        history.planUndo(
+                                                target,
+                                                options,
+                                                undo -> undo.ofAll(filter, retry)));
+        dialogue.run(planner, mount.status());
+    }
+
+    private ChangeFilter selection(HistoryReader history) throws IOException {
+        ChangeFilter filter =
+                new ChangeFilter(history.bound(since), history.bound(until), by, any -> true);
+        history.view()
+                .coverage()
+                .caveat(ChangeQuery.of(Subject.OfPath.EVERYTHING, filter))
+                .ifPresent(this::note);
+        return filter;
+    }
+
+    private HistoryReader.UndoChoice<UndoPlan> choice(
+            HistoryReader history, Moment change, String treePath) throws IOException {
+        long number = history.numberOf(change);
         if (path.isEmpty()) {
             return undo -> undo.of(number);
         }

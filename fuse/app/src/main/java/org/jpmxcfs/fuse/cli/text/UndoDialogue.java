@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.history.undo.DependentChangesException;
+import org.jpmxcfs.fuse.history.undo.SelectionPlan;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.UndoReport;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -26,21 +27,48 @@ public record UndoDialogue(
         void ask(String text) throws UserException;
     }
 
-    /** Fails unless all selected changes are undone, or would be. */
+    /** Carries out a plan that was confirmed. */
+    @FunctionalInterface
+    private interface Writer {
+        UndoReport write(UndoReport preview) throws IOException;
+    }
+
+    /** Fails unless the change is undone, or would be. */
     public void run(UndoPlan plan, NodeStatus node) throws IOException {
-        PrintWriter people = isJson ? err : out;
-        UndoReport report = UndoReport.preview(plan);
-        if (!plan.isEmpty()) {
-            report.changes().forEach(change -> people.println(heading(change)));
+        run(plan, preview -> plan.carryOut(preview, Processes.self(), UndoPlan.numberedBy(node)));
+    }
+
+    /** Fails unless all selected changes are undone, or would be. */
+    public void run(SelectionPlan.Planner planner, NodeStatus node) throws IOException {
+        SelectionPlan selection;
+        try {
+            selection = planner.plan(SelectionPlan.Retry.NONE);
+        } catch (RefusedException refused) {
+            throw reported(refused);
         }
-        new PlanOutput(people).preview(report.items(), report.notes(), report.findings());
-        report.skipped().forEach(one -> people.println(heading(one) + ", stays: " + one.reason()));
-        printCommands(people, report.commands());
+        run(
+                selection.plan(),
+                preview ->
+                        selection.carryOut(
+                                preview, Processes.self(), UndoPlan.numberedBy(node), planner));
+    }
+
+    private void run(UndoPlan plan, Writer writer) throws IOException {
+        PrintWriter people = isJson ? err : out;
+        UndoReport preview = UndoReport.preview(plan);
+        if (!plan.isEmpty()) {
+            preview.changes().forEach(change -> people.println(heading(change)));
+        }
+        new PlanOutput(people).preview(preview.items(), preview.notes(), preview.findings());
+        preview.remaining().forEach(finding -> people.println("Not repaired: " + finding));
+        printStaying(people, preview.skipped());
+        printCommands(people, preview.commands());
         people.flush();
+        UndoReport report = preview;
         if (plan.isEmpty()) {
-            report = plan.carryOut(report, Processes.self(), UndoPlan.numberedBy(node));
+            report = writer.write(preview);
             people.println(
-                    !plan.skipped().isEmpty()
+                    !plan.skipped().isEmpty() || !plan.remaining().isEmpty()
                             ? "Nothing was changed."
                             : plan.notes().contains(UndoPlan.NO_MATCH)
                                     ? "Nothing to do: nothing matched."
@@ -49,9 +77,15 @@ public record UndoDialogue(
             people.println("This was a dry run: nothing was changed.");
         } else {
             question.ask(plan.changes().size() > 1 ? "Undo them?" : "Undo it?");
-            report = plan.carryOut(report, Processes.self(), UndoPlan.numberedBy(node));
-            if (report.done()) {
-                people.println("Done.");
+            report = writer.write(preview);
+            printStaying(
+                    people,
+                    report.skipped().stream()
+                            .filter(it -> !preview.skipped().contains(it))
+                            .toList());
+            if (report.done() && !report.written().isEmpty()) {
+                people.println(
+                        report.skipped().isEmpty() ? "Done." : "Done, except for what stays.");
             }
             report.remarks().forEach(remark -> people.println("Note: " + remark));
         }
@@ -62,17 +96,25 @@ public record UndoDialogue(
         requireWhole(report);
     }
 
-    /** Returns the plan that a refusal offers if a person will confirm it; otherwise refuses. */
-    public UndoPlan offer(RefusedException refused, boolean willAsk) throws RefusedException {
+    private static void printStaying(PrintWriter people, List<UndoReport.Listed> changes) {
+        changes.forEach(one -> people.println(heading(one) + ", stays: " + one.reason()));
+    }
+
+    private RefusedException reported(RefusedException refused) {
         if (isJson) {
             out.println(StatusJson.tree(UndoReport.of(refused)));
         }
+        return refused;
+    }
+
+    /** Returns the plan that a refusal offers if a person will confirm it; otherwise refuses. */
+    public UndoPlan offer(RefusedException refused, boolean willAsk) throws RefusedException {
         if (!(refused instanceof DependentChangesException dependent)
                 || dependent.offer().isEmpty()
                 || !willAsk
                 || isDry
                 || isJson) {
-            throw refused;
+            throw reported(refused);
         }
         out.println("Note: " + refused.reason());
         UndoPlan plan = dependent.offer().get();
@@ -105,6 +147,9 @@ public record UndoDialogue(
             throw new UserException(
                     Plural.of(report.skipped().size(), "change")
                             + " cannot be undone; the lines above say why");
+        } else if (!report.remaining().isEmpty()) {
+            throw new UserException(
+                    "the undo does not repair all that the change broke; correct the rest by hand, and run 'jpmxcfs check'");
         }
     }
 

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
+import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
@@ -152,7 +153,7 @@ class HistoryServiceTest {
     void shouldAnswerOtherQueriesWhileAPlanWaitsForProxmox() throws IOException {
         ProxmoxApi api = new ProxmoxApi(directory.resolve("pvesh"));
         RestorationTarget target = new RestorationTarget(resident.tree().files(), Optional.of(api));
-        HistoryReader.UndoChoice waiting =
+        HistoryReader.UndoChoice<UndoPlan> waiting =
                 undo -> {
                     FutureTask<Long> other =
                             new FutureTask<>(

@@ -44,6 +44,7 @@ public final class FaultOrigins {
     private final HistoryView view;
     private final Timeline timeline;
     private final IncrementalCheck check;
+    private final ChangeFilter searched;
     private final List<ConfigFault> open = new ArrayList<>();
     private final Map<ConfigFault, ChangeHead> origins = new LinkedHashMap<>();
     private long takenBackFrom = Long.MAX_VALUE; // the number of the oldest change taken back
@@ -61,6 +62,13 @@ public final class FaultOrigins {
 
     /** Prepares one search. It leaves the check in a past state. */
     public FaultOrigins(HistoryView view, Timeline timeline, IncrementalCheck check) {
+        this(view, timeline, check, ChangeFilter.ALL);
+    }
+
+    /** The same for a search among only some changes, such as those after an entry. */
+    public FaultOrigins(
+            HistoryView view, Timeline timeline, IncrementalCheck check, ChangeFilter searched) {
+        this.searched = searched;
         this.view = view;
         this.timeline = timeline;
         this.check = check;
@@ -95,7 +103,7 @@ public final class FaultOrigins {
     private ChangeQuery query() {
         return new ChangeQuery(
                 new Subject.OfPath(""),
-                ChangeFilter.ALL.of(this::matters),
+                searched.of(this::matters),
                 Optional.empty(),
                 Optional.empty(),
                 true);

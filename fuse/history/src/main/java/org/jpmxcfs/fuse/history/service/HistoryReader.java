@@ -18,7 +18,6 @@ import org.jpmxcfs.fuse.history.FileDifference;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
-import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.UndoPlanner;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -58,8 +57,8 @@ public final class HistoryReader implements AutoCloseable {
 
     /** Chooses what to undo. */
     @FunctionalInterface
-    public interface UndoChoice {
-        UndoPlan plan(UndoPlanner undo) throws IOException;
+    public interface UndoChoice<T> {
+        T plan(UndoPlanner undo) throws IOException;
     }
 
     /**
@@ -313,10 +312,10 @@ public final class HistoryReader implements AutoCloseable {
     // --- plans ----------------------------------------------------------------------------------
 
     /** Plans an undo, such as {@code undo -> undo.of(number)}. */
-    public UndoPlan planUndo(RestorationTarget target, UndoOptions options, UndoChoice choice)
+    public <T> T planUndo(RestorationTarget target, UndoOptions options, UndoChoice<T> choice)
             throws IOException {
         HistoryView changes = view();
-        OpenPast.Query<UndoPlan> planning =
+        OpenPast.Query<T> planning =
                 past -> choice.plan(new UndoPlanner(changes, past, target, progress, options));
         return target.api().isPresent() ? readApart(planning) : readPast(planning);
     }

@@ -38,8 +38,6 @@ record FileUndo(
         LaterChanges later,
         Draft draft) {
 
-    private static final String IN_PROXMOX = "set it back in Proxmox if that is wanted";
-
     /**
      * Puts the file into the draft.
      *
@@ -85,7 +83,7 @@ record FileUndo(
             if (!isUndoneWithOthers(since)) {
                 throw refusal(
                         conflict.getMessage(),
-                        conflict.object().isEmpty() ? whole() : IN_PROXMOX,
+                        conflict.object().isEmpty() ? whole() : byHand(),
                         since);
             }
         }
@@ -320,7 +318,7 @@ record FileUndo(
             }
             throw refusal(
                     "%s of %s was set again".formatted(found.setting(), found.key()),
-                    IN_PROXMOX,
+                    byHand(),
                     found.by());
         }
         draft.put(path, reversal.content());
@@ -348,6 +346,15 @@ record FileUndo(
                                 "'jpmxcfs restore %s --at=%d' brings back the whole version"
                                         .formatted(Printable.path(path), file.indexBefore()))
                 .orElse("");
+    }
+
+    private String byHand() {
+        return file.pathBefore()
+                .map(
+                        path ->
+                                "'jpmxcfs show %s --at=%d' has the earlier values, to set them in Proxmox"
+                                        .formatted(Printable.path(path), file.indexBefore()))
+                .orElse("remove it in Proxmox if that is wanted");
     }
 
     private RefusedException refusal(String what, String remedy, List<ChangeHead> causes) {

@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.undo.SelectionPlan.Retry;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -29,13 +30,15 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
  * Plans to take back all changes that a filter selects, newest first, and skips those it cannot.
  *
  * <p>A <em>new guest</em> is one whose creation and all later changes are selected. Its changes are
  * not reversed one by one, since a resize cannot be: its configuration is removed as it is. If that
- * is refused, the guest keeps its firewall, pool and permissions too.
+ * is refused, or if it replaces a destroyed guest that cannot come back, the guest stays, with its
+ * firewall, pool and permissions.
  *
  * <p>Findings and the refusal of a new guest show only after later changes were planned, so the
  * planning is repeated with what it has learned. A check may read the whole tree, so the changes
@@ -49,6 +52,7 @@ final class SelectionUndo {
 
     private final ChangeUndo.Context context;
     private final ChangeFilter filter;
+    private final Retry retry;
     private final List<Change> changes = new ArrayList<>(); // newest first
     private final Map<Long, NewGuest> newGuests = new HashMap<>(); // by life
 
@@ -63,12 +67,13 @@ final class SelectionUndo {
     private final List<Outcome> outcomes = new ArrayList<>();
     private final Set<Long> takenBack = new HashSet<>();
 
-    SelectionUndo(ChangeUndo.Context context, ChangeFilter filter) {
+    SelectionUndo(ChangeUndo.Context context, ChangeFilter filter, Retry retry) {
         this.context = context;
+        this.retry = retry;
         this.filter = filter;
     }
 
-    UndoPlan plan() throws IOException {
+    SelectionPlan plan() throws IOException {
         select();
         Set<String> statesLeft = removeStates(changes);
         Collections.reverse(changes);
@@ -94,19 +99,24 @@ final class SelectionUndo {
         }
     }
 
-    private UndoPlan planOf(Draft draft, List<String> findings) throws IOException {
-        List<ChangeHead> undone = new ArrayList<>();
+    private SelectionPlan planOf(Draft draft, List<String> findings) throws IOException {
+        List<Change> undone = new ArrayList<>();
         List<UndoPlan.Skipped> skipped = new ArrayList<>();
         for (Outcome outcome : outcomes) {
             ChangeHead head = outcome.change.head();
             outcome.refusal.ifPresentOrElse(
                     refused -> skipped.add(new UndoPlan.Skipped(head, refused)),
-                    () -> undone.add(head));
+                    () -> undone.add(outcome.change));
         }
         if (changes.isEmpty()) {
             draft.note(UndoPlan.NO_MATCH);
         }
-        return new UndoPlan(undone, skipped, draft.notes(), findings, draft.plan());
+        List<ChangeHead> heads = undone.stream().map(Change::head).toList();
+        List<String> remaining = RemainingFindings.of(context, undone, draft);
+        return new SelectionPlan(
+                new UndoPlan(
+                        heads, skipped, draft.notes(), findings, remaining, draft.plan(), false),
+                undone);
     }
 
     private void select() throws IOException {
@@ -117,7 +127,7 @@ final class SelectionUndo {
         for (int i = 0; i < changes.size(); i++) {
             changes.set(i, expander.expand(changes.get(i)));
         }
-        changes.removeIf(SelectionUndo::isRoutine);
+        changes.removeIf(change -> isRoutine(change) || !retry.isOpen(change.head()));
     }
 
     /** Removes the changes of nothing but Proxmox's state, and returns notes on its files. */
@@ -207,8 +217,27 @@ final class SelectionUndo {
                     stayingGuests.putIfAbsent(guest, outcome.refusal.get().getMessage());
                 }
             }
+            outcome.refusal.ifPresent(refused -> keepReplacements(outcome.change, refused));
         }
         return draft;
+    }
+
+    /** A guest that has taken the id of a destroyed one goes only if that one comes back. */
+    private void keepReplacements(Change staying, RefusedException refused) {
+        for (ChangedFile file : staying.files()) {
+            for (NewGuest guest : newGuests.values()) {
+                if (file.isOfGuest()
+                        && file.pathAfter().isEmpty()
+                        && GuestPath.parse(file.path()).id() == guest.life.path().id()
+                        && !newGuests.containsKey(file.guest().orElseThrow().life())
+                        && guest.creation.number() > staying.head().number()) {
+                    stayingGuests.putIfAbsent(
+                            guest,
+                            "%s replaces a guest that cannot come back (%s)"
+                                    .formatted(guest.life.key(), refused.reason()));
+                }
+            }
+        }
     }
 
     /** Takes changes back in a draft, except those that bring an avoided finding. */
@@ -254,6 +283,7 @@ final class SelectionUndo {
     private void undoOrSkip(Change change, Draft draft) throws IOException {
         List<NewGuest> guests = newGuestsOf(change);
         try {
+            retry.requireNotStaying(change.head());
             Draft next = undo(change, guests, draft);
             takenBack.add(change.head().number());
             if (next.differsFrom(draft)

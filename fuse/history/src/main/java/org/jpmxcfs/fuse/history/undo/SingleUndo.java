@@ -89,7 +89,10 @@ final class SingleUndo {
             throw NewFindings.refusal(
                     findings, with.options().withForce(true).commandFor(change.head(), named));
         }
-        return new UndoPlan(heads, List.of(), draft.notes(), findings, files, !part.equals(change));
+        boolean isPartial = !part.equals(change);
+        List<String> remaining =
+                isPartial || named.isPresent() ? List.of() : RemainingFindings.of(with, all, draft);
+        return new UndoPlan(heads, List.of(), draft.notes(), findings, remaining, files, isPartial);
     }
 
     private static Draft takeBack(ChangeUndo undo, Draft before, Set<Long> takenBack)

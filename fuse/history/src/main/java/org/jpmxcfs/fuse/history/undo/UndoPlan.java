@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -16,6 +17,7 @@ import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Failure;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.fuse.status.NodeStatus;
@@ -33,6 +35,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * @param skipped selected changes that it cannot take back
  * @param notes sentences about what does not come back
  * @param findings what it breaks, a line for each; there are none unless it is forced
+ * @param remaining the findings that its changes have caused, and that it does not remove
  * @param isPartial whether it takes back only some settings of its change
  */
 public record UndoPlan(
@@ -40,6 +43,7 @@ public record UndoPlan(
         List<Skipped> skipped,
         List<String> notes,
         List<String> findings,
+        List<String> remaining,
         RestorationPlan files,
         boolean isPartial) {
 
@@ -65,16 +69,6 @@ public record UndoPlan(
         }
     }
 
-    /** A plan for whole changes. */
-    UndoPlan(
-            List<ChangeHead> changes,
-            List<Skipped> skipped,
-            List<String> notes,
-            List<String> findings,
-            RestorationPlan files) {
-        this(changes, skipped, notes, findings, files, false);
-    }
-
     public boolean isEmpty() {
         return files.actions().isEmpty();
     }
@@ -88,29 +82,39 @@ public record UndoPlan(
      */
     public UndoReport carryOut(UndoReport preview, Author by, Optional<String> numberedBy)
             throws IOException {
-        List<Action> actions = files.actions();
+        List<Action> done = new ArrayList<>();
+        Optional<Failure> failure = write(files.actions(), changes, by, numberedBy, done::add);
+        return preview.with(done, files.remarks(), failure.map(Failure::reason));
+    }
+
+    /**
+     * Carries out some actions, or none of them.
+     *
+     * @param undone what the row of the history names
+     */
+    Optional<Failure> write(
+            List<Action> actions,
+            List<ChangeHead> undone,
+            Author by,
+            Optional<String> numberedBy,
+            Consumer<Action> done)
+            throws IOException {
         if (actions.isEmpty()) {
-            return preview.with(List.of(), List.of(), Optional.empty());
+            return Optional.empty();
         }
         Author undoing =
                 by.workingFor(
                         Names.ofText(new AuthorText().user(by)),
                         range(numberedBy, isPartial).request());
-        List<Intent> intents = actions.stream().map(UndoPlan::intentOf).toList();
-        SharedFiles tree = files.target().files();
+        UndoneChanges names = UndoneChanges.of(undone);
+        List<Intent> intents = intentsOf(actions);
         Deque<String> notes = new ArrayDeque<>();
         notes.push(
-                UndoNote.of(undoing, UndoneChanges.of(changes), intents, Optional.empty())
-                        .write(tree, System.currentTimeMillis()));
+                UndoNote.of(undoing, names, intents, Optional.empty())
+                        .write(files.target().files(), System.currentTimeMillis()));
         try {
-            List<Action> done = new ArrayList<>();
-            Optional<String> trouble =
-                    files.carryOut(
-                                    actions,
-                                    done::add,
-                                    next -> announce(undoing, intentOf(next), intents, notes))
-                            .map(RestorationPlan.Failure::reason);
-            return preview.with(done, files.remarks(), trouble);
+            return files.carryOut(
+                    actions, done, next -> announce(undoing, names, next, intents, notes));
         } finally {
             notes.forEach(this::discard);
         }
@@ -127,23 +131,36 @@ public record UndoPlan(
                         user,
                         range(numberedBy, isPartial || !isWhole),
                         UndoneChanges.of(changes),
-                        files.actions().stream().map(UndoPlan::intentOf).toList())
+                        intentsOf(files.actions()))
                 .write(files.target().files(), System.currentTimeMillis());
     }
 
-    private static Intent intentOf(Action action) {
-        return new Intent(action.path(), action.present(), action.wanted());
+    private static List<Intent> intentsOf(List<Action> actions) {
+        List<Intent> intents = new ArrayList<>();
+        for (Action action : actions) {
+            intents.add(new Intent(action.path(), action.present(), action.wanted()));
+            if (action.kind() == RestorationPlan.Kind.MOVE) {
+                intents.add(new Intent(action.presentPath(), action.present(), Optional.empty()));
+            }
+        }
+        return intents;
     }
 
     /**
      * Writes a second note in place of the last such one. It also has the files of the plan that a
      * request may change on its way, as that of the tokens.
      */
-    private void announce(Author by, Intent next, List<Intent> planned, Deque<String> notes) {
+    private void announce(
+            Author by,
+            UndoneChanges names,
+            Action action,
+            List<Intent> planned,
+            Deque<String> notes) {
         if (notes.size() > 1) {
             discard(notes.pop());
         }
-        List<Intent> touched = new ArrayList<>(List.of(next));
+        List<Intent> touched = intentsOf(List.of(action));
+        Intent next = touched.get(0);
         if (GuestPath.parse(next.path()) == null) {
             planned.stream()
                     .filter(file -> GuestPath.parse(file.path()) == null)
@@ -151,7 +168,7 @@ public record UndoPlan(
         }
         try {
             notes.push(
-                    UndoNote.of(by, UndoneChanges.of(changes), touched, Optional.of(next))
+                    UndoNote.of(by, names, touched, Optional.of(next))
                             .write(files.target().files(), System.currentTimeMillis()));
         } catch (IOException withoutQuorum) {
             // The step fails by itself, or becomes a change of its own. A rollback must go on.

@@ -93,8 +93,8 @@ public final class UndoPlanner {
     }
 
     /** Plans to undo all selected changes, newest first, and lists those that cannot be undone. */
-    public UndoPlan ofAll(ChangeFilter filter) throws IOException {
-        return new SelectionUndo(context.selecting(filter), filter).plan();
+    public SelectionPlan ofAll(ChangeFilter filter, SelectionPlan.Retry retry) throws IOException {
+        return new SelectionUndo(context.selecting(filter), filter, retry).plan();
     }
 
     private Change find(long number) throws IOException {

@@ -15,6 +15,7 @@ import org.jpmxcfs.log.util.RefusedException;
  *
  * @param plan identifies what it would write
  * @param findings what a forced undo breaks
+ * @param remaining the findings that the changes have caused, and that outlive the undo
  * @param written the paths that were changed and read back
  * @param remarks sentences about the result, such as that a change is pending
  * @param trouble why it has stopped; null if it has not
@@ -26,6 +27,7 @@ public record UndoReport(
         List<PlanPreview.Item> items,
         List<String> notes,
         List<String> findings,
+        List<String> remaining,
         String plan,
         boolean done,
         List<String> written,
@@ -57,12 +59,18 @@ public record UndoReport(
 
     /** The report before anything is written. */
     public static UndoReport preview(UndoPlan plan) {
+        return listing(plan.changes(), plan, PlanPreview.of(plan.files()));
+    }
+
+    private static UndoReport listing(
+            List<ChangeHead> undone, UndoPlan plan, List<PlanPreview.Item> items) {
         return new UndoReport(
-                plan.changes().stream().map(head -> Listed.of(head, null)).toList(),
+                undone.stream().map(head -> Listed.of(head, null)).toList(),
                 plan.skipped().stream().map(one -> Listed.of(one.change(), one.reason())).toList(),
-                PlanPreview.of(plan.files()),
+                items,
                 plan.notes(),
                 plan.findings(),
+                plan.remaining(),
                 plan.files().digest(),
                 false,
                 List.of(),
@@ -80,12 +88,31 @@ public record UndoReport(
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 "",
                 false,
                 List.of(),
                 List.of(),
                 refusal.getMessage(),
                 AdvisedException.commandsOf(Stream.of(refusal)));
+    }
+
+    /** This preview after Proxmox has rejected some changes, by the plan for the rest. */
+    UndoReport replanned(List<ChangeHead> undone, UndoPlan rest) {
+        UndoReport last = listing(undone, rest, items);
+        return new UndoReport(
+                last.changes,
+                last.skipped,
+                items,
+                notes,
+                findings,
+                last.remaining,
+                plan,
+                done,
+                written,
+                remarks,
+                trouble,
+                last.commands);
     }
 
     /** This preview with the result. */
@@ -96,8 +123,9 @@ public record UndoReport(
                 items,
                 notes,
                 findings,
+                remaining,
                 plan,
-                failure.isEmpty(),
+                failure.isEmpty() && remaining.isEmpty(),
                 carriedOut.stream().map(action -> Names.toText(action.path())).toList(),
                 said,
                 failure.orElse(null),

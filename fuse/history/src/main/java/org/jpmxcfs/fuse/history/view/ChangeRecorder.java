@@ -216,6 +216,9 @@ final class ChangeRecorder {
         if (isMoreSpecific(entry.by(), change.by)) {
             change.attributeTo(entry.by(), request);
             change.undone = claim.flatMap(UndoNote.Claim::undone);
+        } else if (change.undone.isPresent()) {
+            // An undo of several changes names more of them with each part that it writes.
+            change.undone = claim.flatMap(UndoNote.Claim::undone).or(() -> change.undone);
         }
         if (change.client.isEmpty() && written.by().apiUser().equals(change.by.apiUser())) {
             change.client = late.map(LateAuthor::client).orElse("");

@@ -132,7 +132,8 @@ class DiskEditTest {
             sed(path, "fast", "quick");
         }
 
-        bench.carryOut(bench.plan(undo -> undo.ofAll(sinceStart())));
+        bench.carryOut(
+                bench.plan(undo -> undo.ofAll(sinceStart(), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(original, bench.tree());
     }
@@ -154,7 +155,8 @@ class DiskEditTest {
         Map<String, String> renamed = bench.tree();
 
         assertContains("ct 104 stays on storage quick", restore("").toString());
-        bench.carryOut(bench.plan(undo -> undo.ofAll(sinceStart())));
+        bench.carryOut(
+                bench.plan(undo -> undo.ofAll(sinceStart(), SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(renamed, bench.tree());
     }

@@ -216,7 +216,9 @@ class GuestAdviceTest {
         migrate(104, "b", "a");
         ChangeFilter since = ChangeFilter.after(start, path -> true);
 
-        UndoReport report = UndoReport.preview(bench.plan(undo -> undo.ofAll(since)));
+        UndoReport report =
+                UndoReport.preview(
+                        bench.plan(undo -> undo.ofAll(since, SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(
                 List.of("c: qm delsnapshot 103 s1", "c: qm migrate 103 a --online"), lines(report));

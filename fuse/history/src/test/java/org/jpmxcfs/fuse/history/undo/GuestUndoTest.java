@@ -166,6 +166,7 @@ class GuestUndoTest {
 
     @Test
     void shouldAttachADetachedDiskAndDetachANewOne() throws IOException {
+        bench.save("storage.cfg", STORAGE);
         bench.save(ON_A, "cores: 2\n");
         long added = bench.save(ON_A, "cores: 2\nscsi1: " + DISK + ",size=1G\n");
         long detached = bench.save(ON_A, "cores: 2\nunused0: " + DISK + "\n");
@@ -330,7 +331,7 @@ class GuestUndoTest {
                 new ChangeFilter(
                         Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(ofAnna));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(ofAnna, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of(), plan.skipped());
         assertTrue(plan.isEmpty());

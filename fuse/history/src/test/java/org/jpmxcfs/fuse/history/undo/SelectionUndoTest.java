@@ -56,7 +56,7 @@ class SelectionUndoTest {
         provision();
         bench.answerByApi("{\"status\":\"stopped\"}");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of(), plan.skipped());
         assertEquals(5, plan.changes().size());
@@ -71,8 +71,8 @@ class SelectionUndoTest {
         Map<String, String> before = bench.tree();
         provision();
 
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
-        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
+        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(before, bench.tree());
         assertTrue(again.isEmpty());
@@ -84,7 +84,7 @@ class SelectionUndoTest {
         provision();
         bench.answerByApi("{\"status\":\"running\"}");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertEquals(5, plan.skipped().size());
@@ -96,7 +96,7 @@ class SelectionUndoTest {
         provision();
         bench.save("ben@pve", GUEST, RESIZED + "name: kept\n");
 
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
 
         assertContains("name: kept", bench.text(GUEST));
     }
@@ -107,8 +107,9 @@ class SelectionUndoTest {
         bench.save("ben@pve", "ha/resources.cfg", "vm: 103\n\tstate stopped\n");
         bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
-        UndoPlan forced = bench.plan(true, undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
+        UndoPlan forced =
+                bench.plan(true, undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(
                 List.of("datacenter.cfg"),
@@ -125,7 +126,9 @@ class SelectionUndoTest {
         bench.save(TOKEN, "priv/token.cfg", "");
         bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
 
-        UndoReport report = bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+        UndoReport report =
+                bench.carryOut(
+                        bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(List.of("datacenter.cfg"), report.written());
         assertContains("token ben@pve!leak", report.skipped().get(0).reason());
@@ -136,7 +139,7 @@ class SelectionUndoTest {
         bench.save("domains.cfg", "openid: sso\n\tclient-key made-up\n");
         bench.save(TOKEN, "domains.cfg", "");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertContains(
@@ -149,7 +152,7 @@ class SelectionUndoTest {
         long replaced = bench.save(TOKEN, GUEST, "cipassword: made-up-2\n");
         bench.task(TOKEN, "qmdestroy 103", files -> files.delete(GUEST));
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals("cipassword: made-up-2\n", wanted(plan, GUEST));
         assertEquals(List.of("vm 103: its earlier secret in cipassword comes back"), plan.notes());
@@ -171,7 +174,7 @@ class SelectionUndoTest {
         String reason =
                 "cores of vm 103 is still in effect; another value is pending until the guest restarts";
 
-        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertContains(reason, bench.refusal(last));
         assertEquals(
@@ -185,8 +188,8 @@ class SelectionUndoTest {
             bench.save(TOKEN, GUEST, "cores: " + cores + "\n");
         }
 
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
-        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
+        UndoPlan again = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals("cores: 1\n", bench.text(GUEST));
         assertTrue(again.isEmpty());
@@ -205,7 +208,7 @@ class SelectionUndoTest {
         }
         bench.save(GUEST, "scsi0: new:103/vm-103-disk-0.raw\n");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(7, plan.changes().size());
         assertEquals(7, plan.files().actions().size());
@@ -219,7 +222,7 @@ class SelectionUndoTest {
         bench.save(byHand(TOKEN), "priv/shadow.cfg", "");
         bench.save(byHand(TOKEN), "user.cfg", "");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertContains("user ben@pve and its secret are undone", plan.skipped().get(0).reason());
@@ -233,10 +236,14 @@ class SelectionUndoTest {
         bench.save(GUEST, drive);
         bench.save(TOKEN, "storage.cfg", storages.replace("nas", "san"));
         bench.save(TOKEN, GUEST, drive.replace("nas", "san"));
-        assertEquals(2, bench.plan(undo -> undo.ofAll(OF_TOKEN)).changes().size());
+        assertEquals(
+                2,
+                bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan())
+                        .changes()
+                        .size());
         bench.save(GUEST.replace("103", "104"), "scsi0: san:104/vm-104-disk-0.raw\n");
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertEquals(2, plan.skipped().size());
@@ -247,7 +254,8 @@ class SelectionUndoTest {
         install("anna@pve");
         long certificate = install(TOKEN);
 
-        UndoPlan plan = bench.plan(true, undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan =
+                bench.plan(true, undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertTrue(plan.isEmpty());
         assertContains("pveproxy-ssl.key are undone together", plan.skipped().get(0).reason());
@@ -259,7 +267,7 @@ class SelectionUndoTest {
         install("anna@pve");
         bench.save(byHand(TOKEN), "nodes/a/pveproxy-ssl.pem", Pem.of(authority().certificate()));
 
-        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN));
+        UndoPlan plan = bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(1, plan.files().actions().size());
         assertEquals(List.of(), plan.findings());
@@ -267,11 +275,15 @@ class SelectionUndoTest {
 
     @Test
     void shouldSayIfNothingMatches() throws IOException {
-        assertEquals(List.of(UndoPlan.NO_MATCH), bench.plan(undo -> undo.ofAll(OF_TOKEN)).notes());
+        assertEquals(
+                List.of(UndoPlan.NO_MATCH),
+                bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()).notes());
         bench.save(TOKEN, "datacenter.cfg", "keyboard: fr\n");
-        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN)));
+        bench.carryOut(bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()));
 
-        assertEquals(List.of(), bench.plan(undo -> undo.ofAll(OF_TOKEN)).notes());
+        assertEquals(
+                List.of(),
+                bench.plan(undo -> undo.ofAll(OF_TOKEN, SelectionPlan.Retry.NONE).plan()).notes());
     }
 
     @Test

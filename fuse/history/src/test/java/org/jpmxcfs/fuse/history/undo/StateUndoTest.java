@@ -88,7 +88,7 @@ class StateUndoTest {
                 new ChangeFilter(
                         Optional.empty(), Optional.empty(), Optional.of("anna@pve"), path -> true);
 
-        UndoPlan all = bench.plan(undo -> undo.ofAll(ofAnna));
+        UndoPlan all = bench.plan(undo -> undo.ofAll(ofAnna, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of("datacenter.cfg"), paths(all.files()));
         assertTrue(all.notes().get(0).startsWith(UNKNOWN + " is state"), all.toString());

@@ -42,8 +42,8 @@ final class UndoBench implements AutoCloseable {
 
     /** A question to the planner. */
     @FunctionalInterface
-    interface Planning {
-        UndoPlan with(UndoPlanner undo) throws IOException;
+    interface Planning<T> {
+        T with(UndoPlanner undo) throws IOException;
     }
 
     private final StoredNode node;
@@ -132,15 +132,19 @@ final class UndoBench implements AutoCloseable {
         return texts;
     }
 
-    UndoPlan plan(Planning planning) throws IOException {
+    UndoPlan plan(Planning<UndoPlan> planning) throws IOException {
         return plan(false, planning);
     }
 
-    UndoPlan plan(boolean isForced, Planning planning) throws IOException {
+    UndoPlan plan(boolean isForced, Planning<UndoPlan> planning) throws IOException {
         return plan(new UndoOptions(isForced), planning);
     }
 
-    UndoPlan plan(UndoOptions options, Planning planning) throws IOException {
+    UndoPlan plan(UndoOptions options, Planning<UndoPlan> planning) throws IOException {
+        return ask(options, planning);
+    }
+
+    private <T> T ask(UndoOptions options, Planning<T> planning) throws IOException {
         api.ifPresent(ProxmoxApi::forget);
         RestorationTarget target = new RestorationTarget(node.filesBy(root()), api);
         try (HistoryView view = view();
@@ -170,6 +174,18 @@ final class UndoBench implements AutoCloseable {
 
     UndoReport carryOut(UndoPlan plan) throws IOException {
         UndoReport report = plan.carryOut(UndoReport.preview(plan), root(), Optional.empty());
+        pid++;
+        return report;
+    }
+
+    /** Undoes all changes after one, as {@code undo --by} does. */
+    UndoReport undoAllAfter(long number) throws IOException {
+        ChangeFilter filter = ChangeFilter.after(number, path -> true);
+        SelectionPlan.Planner planner =
+                retry -> ask(new UndoOptions(false), undo -> undo.ofAll(filter, retry));
+        SelectionPlan first = planner.plan(SelectionPlan.Retry.NONE);
+        UndoReport report =
+                first.carryOut(UndoReport.preview(first.plan()), root(), Optional.empty(), planner);
         pid++;
         return report;
     }

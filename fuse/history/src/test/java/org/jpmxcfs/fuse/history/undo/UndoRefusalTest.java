@@ -79,7 +79,10 @@ class UndoRefusalTest {
         assertContains("a disk cannot shrink", bench.refusal(large));
         assertContains(
                 "a disk cannot shrink",
-                bench.plan(undo -> undo.ofAll(since)).skipped().get(0).reason());
+                bench.plan(undo -> undo.ofAll(since, SelectionPlan.Retry.NONE).plan())
+                        .skipped()
+                        .get(0)
+                        .reason());
     }
 
     @Test

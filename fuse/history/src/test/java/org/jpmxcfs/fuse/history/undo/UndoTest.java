@@ -233,7 +233,9 @@ class UndoTest {
                         Optional.of(agent),
                         path -> true);
 
-        UndoReport report = bench.carryOut(bench.plan(undo -> undo.ofAll(filter)));
+        UndoReport report =
+                bench.carryOut(
+                        bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan()));
 
         assertEquals("keyboard: de\nlanguage: en\n", bench.text(OPTIONS));
         assertFalse(bench.tree().containsKey(STORAGES));
@@ -241,7 +243,7 @@ class UndoTest {
         assertEquals(
                 List.of(overtaken),
                 report.skipped().stream().map(UndoReport.Listed::number).toList());
-        UndoPlan again = bench.plan(undo -> undo.ofAll(filter));
+        UndoPlan again = bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan());
         assertTrue(again.isEmpty());
         assertEquals(
                 List.of(overtaken),
@@ -382,7 +384,9 @@ class UndoTest {
                 new ChangeFilter(
                         Optional.empty(), Optional.empty(), Optional.of(agent), path -> true);
 
-        UndoReport report = bench.carryOut(bench.plan(undo -> undo.ofAll(filter)));
+        UndoReport report =
+                bench.carryOut(
+                        bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan()));
 
         assertEquals(
                 List.of(last + " " + agent, first + " " + agent),
@@ -390,7 +394,9 @@ class UndoTest {
         assertEquals(List.of(), report.notes());
         assertEquals(List.of(), bench.preview(first));
         assertEquals(List.of(), bench.preview(last));
-        assertEquals(List.of(), bench.plan(undo -> undo.ofAll(filter)).changes());
+        assertEquals(
+                List.of(),
+                bench.plan(undo -> undo.ofAll(filter, SelectionPlan.Retry.NONE).plan()).changes());
         assertEquals(List.of("datacenter: keyboard es -> de"), bench.preview(earlier));
     }
 

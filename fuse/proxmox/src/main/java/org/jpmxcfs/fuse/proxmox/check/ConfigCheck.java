@@ -5,7 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.proxmox.FileEdit;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
@@ -92,6 +94,32 @@ public final class ConfigCheck {
         List<ConfigFault> before = check.faults();
         checked.forEach(check::update);
         return added(before, check.faults());
+    }
+
+    /**
+     * The faults around some files that exist now, and that changes of these files would leave.
+     *
+     * @param check has the present versions of the files that matter to them
+     */
+    public record Lasting(List<ConfigFault> faults, IncrementalCheck check) {}
+
+    /** Finds the lasting faults; like {@link #addedBy}, it reads only what can matter. */
+    public static Lasting lastingDespite(SharedFiles tree, Map<String, Optional<byte[]>> changes)
+            throws IOException {
+        Map<String, Optional<byte[]>> checked = new HashMap<>(changes);
+        checked.keySet().removeIf(TreePaths::isSecret);
+        IncrementalCheck now = PartialTree.load(tree, checked);
+        IncrementalCheck changed = new IncrementalCheck(now);
+        checked.forEach(changed::update);
+        Set<String> later =
+                changed.faults().stream().map(ConfigFault::identity).collect(Collectors.toSet());
+        return new Lasting(
+                now.faults().stream()
+                        .filter(fault -> later.contains(fault.identity()))
+                        .filter(fault -> fault.code() != FindingCode.GUESTS_OF_OTHER_NODE)
+                        .filter(fault -> checked.keySet().stream().anyMatch(fault.dependsOn()))
+                        .toList(),
+                now);
     }
 
     /** The faults that one whole tree has on any node, and an earlier one has not. */

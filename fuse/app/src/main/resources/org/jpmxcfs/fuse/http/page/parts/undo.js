@@ -36,9 +36,11 @@ async function proposeUndo(change) {
 async function carryOut(change, plan, close) {
   close();
   try {
-    const { done, written, remarks, trouble } = await order('undo', { change, plan });
+    const { done, written, remarks, remaining, trouble } = await order('undo', { change, plan });
     if (done) {
-      tell([`Change ${change} is undone`, ...remarks].join('; ') + '.');
+      tell([`Change ${change} is undone`, ...remarks].join('; ')  + '.');
+    } else if (!trouble) {
+      tell(`The undo was written, but does not repair all: ${remaining.join('; ')}`, 'bad');
     } else {
       tell(`${written.length ? `Stopped after ${counted(written.length, 'file')}` : 'Not undone'}: ${trouble}`, 'bad');
     }

@@ -55,10 +55,26 @@ public final class FileReversal {
                 && result.otherLines().isEmpty()) {
             return Reversal.of(Optional.empty());
         }
+        Optional<byte[]> byLine =
+                hasChangedOtherLines ? withOtherLines(file, result) : Optional.empty();
+        if (byLine.isPresent()) {
+            return Reversal.of(byLine);
+        }
         String note =
                 Printable.path(file.path())
                         + ": comments and lines that Proxmox cannot read stay as they are now";
         return new Reversal(result.content(), hasChangedOtherLines ? List.of(note) : List.of());
+    }
+
+    /** The merge by lines, with those that are no settings, if it has the planned objects. */
+    private static Optional<byte[]> withOtherLines(Versions file, ObjectFile planned) {
+        try {
+            return ObjectFile.read(file.path(), byLines(file).content())
+                    .filter(merged -> merged.objects().equals(planned.objects()))
+                    .flatMap(ObjectFile::content);
+        } catch (ConflictException sameLines) {
+            return Optional.empty();
+        }
     }
 
     /** The present file without the edit of one object, which was a part of a change. */
