@@ -20,20 +20,77 @@
   const RECORDING_MILLIS = 1500; // an observer has a change a moment after Proxmox has made it
   const TYPING_MILLIS = 400;
   const PAGE_CHANGES_MAX = 200;
-  const WIDE_PIXELS = 850; // a narrower grid folds its short columns into the cells of the others
+  const WIDE_PIXELS = 1050; // a narrower grid has the node and the name of a change only in the details
+  const NARROW_PIXELS = 680; // a narrower one has two columns of two lines
+  const NEAR_END_PIXELS = 100; // of scrolling, at which older rows are loaded
 
   const METHODS = { create: "POST", set: "PUT", delete: "DELETE" };
   const UNFINISHED = "Older changes were not searched yet; Load Older continues.";
-  const ANOTHER_USER = "another user";
+  const DESTROYED = "destroyed"; // a choice of the filter by kind that is no kind
+  const CHANGE_NAME = /\b([b-df-hj-np-tv-xz]{8})\b/;
+  // As a refusal quotes it. One with quotes or other characters of the shell stays in the text.
+  const COMMAND = /'((?:jpmxcfs|qm|pct|pve[a-z]+|ha-manager) (?:[\w =,.:@/-]|&&)*\w)'(?=[ ,;.]|$)/;
+
+  // Why a row has no user's name, by what it has instead.
   const USER_HINTS = {
-    "": "The history does not know who made this change.",
+    "": "The history does not know who made this change: its node did not report it, or the program ended too soon.",
     API: "Made through Proxmox's API; its logs do not tell by which user.",
-    [ANOTHER_USER]: "The names of other users need the privilege Sys.Syslog on /.",
+    HA: "Made by Proxmox's HA services, not by a user.",
+    "another user": "The names of other users need the privilege Sys.Syslog on /.",
   };
+  const IN_GAP = "Made at some time in the gap below. The history has only the result, without time and author.";
+
+  // Icon and tooltip.
+  const EMPHASES = {
+    grant: ["unlock", "Rights were granted"],
+    removal: ["minus-circle", "Something was removed or revoked"],
+    secret: ["key", "A password, key or other secret has changed"],
+  };
+
+  // By kind: the icon in Proxmox's menus, and the datacenter's page with such objects.
+  const OBJECTS = {
+    vm: ["desktop"],
+    ct: ["cube"],
+    "guest-firewall": ["shield"],
+    "node-firewall": ["shield"],
+    node: ["building"],
+    firewall: ["shield", "firewall"],
+    datacenter: ["server", "options"],
+    user: ["user", "users"],
+    token: ["user-o", "apitokens"],
+    group: ["users", "groups"],
+    pool: ["tags", "pools"],
+    role: ["male", "roles"],
+    permission: ["unlock", "permissions"],
+    realm: ["address-book-o", "domains"],
+    storage: ["database", "storage"],
+    multipath: ["hdd-o"],
+    job: ["floppy-o", "backup"],
+    replication: ["retweet", "replication"],
+    ha: ["heartbeat", "ha"],
+    "ha-group": ["heartbeat", "ha"],
+    "ha-rule": ["gears", "ha-rules"],
+    sdn: ["sdn", "sdn"],
+    zone: ["th", "sdnzone"],
+    vnet: ["network-wired", "sdnvnet"],
+    subnet: ["network-wired", "sdnvnet"],
+    "sdn-controller": ["gear", "sdnoptions"],
+    ipam: ["map-signs", "sdnoptions"],
+    "sdn-dns": ["gear", "sdnoptions"],
+    notification: ["bell-o", "notification-targets"],
+    "metric-server": ["bar-chart", "metricservers"],
+    "pci-mapping": ["folder-o", "resources"],
+    "usb-mapping": ["folder-o", "resources"],
+    "dir-mapping": ["folder", "directories"],
+  };
+
+  // Where Proxmox keeps the open page, by the type of what is selected in its tree.
+  const PAGE_STATES = { root: "dctab", node: "nodetab", qemu: "kvmtab", lxc: "lxctab", pool: "pooltab" };
 
   // The choices of the filter by kind, with the tabs that have them.
   const KINDS = [
     ["Guests", "vm,ct", "guest node"],
+    ["Destroyed Guests", DESTROYED],
     ["Permissions", "permission,role", "guest"],
     ["Users and Groups", "user,token,group,realm"],
     ["Pools", "pool"],
@@ -48,20 +105,56 @@
     ["Keys, Other Files", "file", "node"],
   ];
 
-  // Translucent, so that they suit the light and the dark theme.
+  // Backgrounds are translucent and colours of medium brightness, so that they suit the light and the dark theme.
   const STYLE = `
-    .jpmxcfs-text, .jpmxcfs-text div { white-space: pre-wrap; overflow-wrap: anywhere; }
-    .jpmxcfs-text del, .jpmxcfs-text ins { padding: 0 3px; border-radius: 2px; }
-    .jpmxcfs-text del { background: rgba(255, 90, 70, 0.22); }
-    .jpmxcfs-text ins { background: rgba(33, 191, 75, 0.22); text-decoration: none; }
-    .jpmxcfs-text b { font-weight: 600; }
-    .jpmxcfs-arrow { white-space: nowrap; }
-    .jpmxcfs-name { font-family: monospace; opacity: 0.7; }
+    .jpmxcfs-text { white-space: pre-wrap; overflow-wrap: anywhere; }
+    .jpmxcfs-line { overflow: hidden; text-overflow: ellipsis; }
+    .x-grid-item-selected .jpmxcfs-line { white-space: pre-wrap; overflow-wrap: anywhere; }
+    .jpmxcfs-dim { opacity: 0.7; }
+    .jpmxcfs-name { font-family: monospace; font-size: 12px; }
+    .jpmxcfs-icon { display: inline-block; width: 16px; margin-right: 6px; font-size: 14px; text-align: center; }
+    .jpmxcfs-icon.fa-sdn:before, .jpmxcfs-icon.fa-network-wired:before {
+      display: inline-block; width: 14px; height: 14px; vertical-align: -2px; }
+    a.jpmxcfs-link { color: inherit; text-decoration: underline rgba(56, 146, 212, 0.6); text-underline-offset: 2px; }
+    a.jpmxcfs-link:hover { color: #3892d4; }
     .jpmxcfs-folded { display: none; }
     .jpmxcfs-narrow .jpmxcfs-folded { display: block; }
-    .jpmxcfs-folded .jpmxcfs-name { float: right; margin-left: 8px; }
-    .jpmxcfs-details { display: none; margin-top: 4px; }
-    .x-grid-item-selected .jpmxcfs-details { display: block; }`;
+
+    .jpmxcfs-grant { --mark: #2f9e4f; }
+    .jpmxcfs-removal { --mark: #ec5140; }
+    .jpmxcfs-secret { --mark: #a271e0; }
+    .jpmxcfs-gap, .jpmxcfs-in-gap { --mark: #d98c00; }
+    .jpmxcfs-row > td:first-child { box-shadow: inset 4px 0 var(--mark, transparent); }
+    .jpmxcfs-mark { color: var(--mark); }
+    .jpmxcfs-strong { font-weight: 600; }
+    .jpmxcfs-in-gap { background: rgba(255, 176, 0, 0.13); font-style: italic; }
+    .jpmxcfs-gap { background: rgba(255, 176, 0, 0.36); }
+    .jpmxcfs-start { background: rgba(128, 128, 128, 0.16); }
+
+    .jpmxcfs-more, .jpmxcfs-facts { display: none; }
+    .x-grid-item-selected .jpmxcfs-more, .jpmxcfs-more.jpmxcfs-found { display: table-row; }
+    .x-grid-item-selected .jpmxcfs-facts { display: flex; flex-wrap: wrap; gap: 3px 20px; }
+    .jpmxcfs-details { padding: 7px 10px; border-radius: 3px; font-style: normal; }
+    .x-grid-item-selected .jpmxcfs-details { backdrop-filter: contrast(2); } /* white, or dark grey */
+    .jpmxcfs-facts > p { flex-basis: 100%; margin: 0; }
+    .jpmxcfs-facts > p:empty { display: none; }
+    .jpmxcfs-values + .jpmxcfs-facts {
+      margin-top: 6px; padding-top: 6px; border-top: 1px solid rgba(128, 128, 128, 0.3); }
+    .jpmxcfs-values { border-collapse: collapse; font: inherit; }
+    .jpmxcfs-values th, .jpmxcfs-values td {
+      padding: 1px 20px 2px 0; text-align: left; vertical-align: top; font: inherit; }
+    .jpmxcfs-value { max-height: 9em; overflow-y: auto; }
+    .jpmxcfs-values td:first-child { min-width: 110px; }
+    .jpmxcfs-text del, .jpmxcfs-text ins { padding: 0 3px; border-radius: 2px; text-decoration: none; }
+    .jpmxcfs-text del { background: rgba(255, 90, 70, 0.22); }
+    .jpmxcfs-text ins { background: rgba(33, 191, 75, 0.22); }
+
+    .jpmxcfs-dialog ul { margin: 6px 0 12px; padding-left: 22px; line-height: 21px; }
+    .jpmxcfs-command { display: flex; gap: 12px; justify-content: space-between; margin: 6px 0; padding: 7px 10px;
+      border-radius: 3px; background: rgba(128, 128, 128, 0.16); }
+    .jpmxcfs-command code { font-size: 12px; user-select: all; }
+    .jpmxcfs-command span { display: inline-block; overflow-wrap: anywhere; }
+    .jpmxcfs-command a { white-space: nowrap; }`;
 
   // --- text -------------------------------------------------------------------------------------
 
@@ -69,29 +162,58 @@
     return String(text ?? "").replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
   }
 
-  function settingsHtml(settings) {
-    const value = (tag, text) => (text ? ` <${tag}>${escaped(text)}</${tag}>` : "");
-    const line = (one) => `<div>${escaped(one.name)}:${value("del", one.before)}${value("ins", one.after)}</div>`;
-    return `<div class="jpmxcfs-text">${settings.map(line).join("")}</div>`;
+  // The attribute's value is taken for HTML once more.
+  function tooltip(text) {
+    return text ? ` data-qtip="${escaped(escaped(text))}"` : "";
   }
 
-  // Roles and disabled rules, in the terms of Proxmox's interface.
-  function settingsOf({ kind, settings }) {
-    const role = (name, terms) => terms && (terms === "propagate" ? name : `${name} (${terms})`);
-    const rules = (text) => (kind?.endsWith("firewall") ? text?.replace(/^\|/gm, "(disabled) ") : text);
-    return settings.map(({ name, before, after }) => {
-      if (kind === "permission") {
-        return { name: "role", before: role(name, before), after: role(name, after) };
+  function icon(name, more = "", tip = "") {
+    return `<i class="fa fa-${name} jpmxcfs-icon ${more}"${tooltip(tip)}></i>`;
+  }
+
+  // A link has no address. A click calls the action with these values; see onLinks().
+  function link(html, action, ...values) {
+    return `<a href="#" class="jpmxcfs-link" data-link="${escaped(JSON.stringify([action, ...values]))}">${html}</a>`;
+  }
+
+  // Before ExtJS gets the click, which would select the row and so move it.
+  function onLinks(component, actions) {
+    const listener = (event) => {
+      const anchor = event.target.closest("a[data-link]");
+      if (anchor) {
+        event.preventDefault();
+        event.stopPropagation();
+        const [action, ...values] = JSON.parse(anchor.dataset.link);
+        if (event.type === "click") {
+          actions[action](...values, anchor);
+        }
       }
-      return { name, before: rules(before), after: rules(after) };
-    });
+    };
+    ["pointerdown", "mousedown", "click"].forEach((type) => component.el.dom.addEventListener(type, listener, true));
   }
 
   function paragraph(text) {
     return `<p class="jpmxcfs-text">${escaped(text)}</p>`;
   }
 
-  // A daemon of an older release sends no name and no summary.
+  function sentence(text) {
+    return text.replace(/^[a-z]+ /, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[^.]$/, "$&.");
+  }
+
+  function nameHtml(name) {
+    return `<span class="jpmxcfs-name">${escaped(name)}</span>`;
+  }
+
+  function withChangeLinks(text, isChange) {
+    const part = (word, place) => (place % 2 && isChange(word) ? link(nameHtml(word), "change", word) : escaped(word));
+    return text.split(CHANGE_NAME).map(part).join("");
+  }
+
+  function timeText(seconds) {
+    return seconds ? Ext.Date.format(new Date(seconds * 1000), "Y-m-d H:i:s") : "";
+  }
+
+  // A daemon of an older release sends no name, no summary, and nothing in the words of Proxmox's web UI.
   function nameOf(row) {
     return row.changeName ?? row.number;
   }
@@ -100,60 +222,233 @@
     return row.inGap ? `${row.summary} (in a gap: time and author unknown)` : row.summary;
   }
 
-  function nameHtml(row) {
-    return `<span class="jpmxcfs-name">${escaped(nameOf(row))}</span>`;
+  function displayOf(row) {
+    return row.display ?? { title: row.object, description: row.summary ?? row.action, mentions: [] };
   }
 
-  // The settings appear below the summary when the row is selected, or when they are what was searched for.
-  function changeHtml(row, isOfGuest) {
-    const object = isOfGuest ? row.object.replace(/^(?:vm|ct) .*|^guest-(firewall) .*/s, "$1") : row.object;
-    const heading = object && `<b>${escaped(object)}:</b> `;
-    const details = row.summary && !row.isFoundBySetting ? "jpmxcfs-details" : "";
-    const settings = row.settings.length ? `<div class="${details}">${settingsHtml(settingsOf(row))}</div>` : "";
-    const words = (summaryOf(row) ?? row.action).split("->").map(escaped).join('<span class="jpmxcfs-arrow">-&gt;</span>');
-    const summary = `<div class="jpmxcfs-text">${heading}${words}</div>`;
-    return `<div class="jpmxcfs-folded">${nameHtml(row)}</div>${summary}${settings}`;
+  function shownSetting({ name, label, before, after, shownBefore, shownAfter, byItems }) {
+    return { label: label ?? name, before: shownBefore ?? before, after: shownAfter ?? after, byItems };
   }
 
-  // Proxmox's tooltips take HTML, so they get no text from outside.
-  function userHtml(row) {
-    const client = row.client && (row.client.startsWith("via ") ? row.client : `from ${row.client}`);
-    const text = Object.hasOwn(USER_HINTS, row.user) ? USER_HINTS[row.user] : client;
-    const hint = text ? ` data-qtip="${escaped(text)}"` : "";
-    return `<div class="jpmxcfs-text"${hint}>${escaped(row.inGap ? "unknown" : row.user) || "&nbsp;"}</div>`;
+  // --- rows -------------------------------------------------------------------------------------
+
+  function isGap(row) {
+    return row.number === 0;
   }
 
-  function timeText(seconds) {
-    return seconds ? Ext.Date.format(new Date(seconds * 1000), "Y-m-d H:i:s") : "";
+  function rowClass(row) {
+    const { emphasis } = displayOf(row);
+    if (isGap(row)) {
+      return `jpmxcfs-row jpmxcfs-${row.gapEnd === 0 ? "start" : "gap"}`;
+    }
+    return `jpmxcfs-row ${row.inGap ? "jpmxcfs-in-gap" : EMPHASES[emphasis] ? `jpmxcfs-${emphasis}` : ""}`;
+  }
+
+  function line(html, more = "") {
+    return `<div class="jpmxcfs-line ${more}">${html || "&nbsp;"}</div>`;
   }
 
   function timeHtml(row) {
-    const author = row.user || (row.node && `on ${row.node}`);
-    return `${row.inGap ? "unknown" : timeText(row.time)}<div class="jpmxcfs-folded jpmxcfs-text">${escaped(author)}</div>`;
+    const time = row.inGap ? "during the gap" : timeText(row.time);
+    return `${line(time)}<div class="jpmxcfs-folded">${userHtml(row)}</div>`;
+  }
+
+  function userHint(row) {
+    return row.inGap ? IN_GAP : !isGap(row) && Object.hasOwn(USER_HINTS, row.user) && USER_HINTS[row.user];
+  }
+
+  function userHtml(row) {
+    const hint = userHint(row);
+    const name = escaped(isGap(row) ? "" : row.user || "unknown");
+    return hint ? line(`<span${tooltip(hint)}>${name}</span>`, "jpmxcfs-dim") : line(name);
+  }
+
+  // The entry in Proxmox's tree and its page, if the user has them. The tree lists only what the user may read.
+  function placeOf(row) {
+    const name = displayOf(row).link;
+    if (typeof name !== "string") {
+      return undefined;
+    }
+    const inTree = (ids, page) => {
+      const found = ids.map((id) => PVE.data.ResourceStore.getById(id)).find(Boolean);
+      return found && [found.data.type, found.data.id, page];
+    };
+    const guest = (id, page) => inTree([`qemu/${id}`, `lxc/${id}`], page);
+    const page = OBJECTS[row.kind]?.[1];
+    const inDatacenter = page && Ext.state.Manager.get("GuiCap").dc["Sys.Audit"] ? ["root", "root", page] : undefined;
+    switch (row.kind) {
+      case "vm":
+      case "ct":
+        return guest(name, "summary");
+      case "guest-firewall":
+        return guest(name, "firewall");
+      case "node":
+        return inTree([`node/${name}`], "summary");
+      case "node-firewall":
+        return inTree([`node/${name}`], "firewall");
+      case "pool":
+        return inTree([`/pool/${name}`], "members") ?? inDatacenter;
+      default:
+        return inDatacenter;
+    }
+  }
+
+  function objectHtml(row) {
+    const title = escaped(displayOf(row).title);
+    if (isGap(row)) {
+      const symbol = row.gapEnd === 0 ? icon("flag-o") : icon("exclamation-triangle");
+      return line(symbol + title, row.gapEnd === 0 ? "" : "jpmxcfs-strong");
+    }
+    const place = placeOf(row);
+    return line(icon(OBJECTS[row.kind]?.[0] ?? "file-o") + (place ? link(title, "page", ...place) : title));
+  }
+
+  // The daemon's words for a gap have the times of its own zone.
+  function gapText(row) {
+    if (row.gapEnd === 0) {
+      return "Earlier changes are not recorded";
+    }
+    const until = timeText(row.gapEnd).replace(timeText(row.time).slice(0, "YYYY-MM-DD ".length), "");
+    return `Changes were not recorded ${row.settings.length ? "at times " : ""}until ${until}`;
+  }
+
+  function descriptionHtml(row) {
+    const { description, emphasis, mentions } = displayOf(row);
+    const text = isGap(row) && row.display ? gapText(row) : description.replaceAll(" -> ", " \u2192 ");
+    const [symbol, tip] = EMPHASES[emphasis] ?? [];
+    const mark = symbol ? icon(symbol, `jpmxcfs-mark jpmxcfs-${emphasis}`, tip) : "";
+    const words = withChangeLinks(text, (name) => mentions.includes(name));
+    const isStrong = symbol || (isGap(row) && row.gapEnd !== 0);
+    const folded = `<div class="jpmxcfs-folded">${objectHtml(row)}</div>`;
+    return folded + line(mark + words, isStrong ? "jpmxcfs-strong" : "");
+  }
+
+  // Of a list, the old and the new value are the items that went and came.
+  function valuesHtml(row) {
+    const settings = row.settings.map(shownSetting);
+    const columns = [
+      ["Old", "del", "before"],
+      ["New", "ins", "after"],
+    ].filter(([, , field]) => settings.some((one) => one[field]));
+    const value = (tag, text) => `<div class="jpmxcfs-value"><${tag}>${escaped(text)}</${tag}></div>`;
+    const cell = (tag, text) => `<td>${text ? value(tag, text) : ""}</td>`;
+    const cells = (one) => columns.map(([, tag, field]) => cell(tag, one[field])).join("");
+    const head = ["Setting", ...columns.map(([text]) => text)].map((text) => `<th>${text}</th>`).join("");
+    const body = settings.map((one) => `<tr><td>${escaped(one.label)}</td>${cells(one)}</tr>`).join("");
+    return body && `<table class="jpmxcfs-values jpmxcfs-text"><tr class="jpmxcfs-dim">${head}</tr>${body}</table>`;
+  }
+
+  function taskHtml({ task, node, time }) {
+    const title = Proxmox.Utils.format_task_description(task.type, task.id || undefined);
+    return link(escaped(title), "task", { ...task, node, time });
+  }
+
+  function factsHtml(row) {
+    const facts = {
+      Change: nameHtml(nameOf(row)),
+      [gettext("Node")]: escaped(row.node),
+      [gettext("Address")]: escaped(row.client),
+      Request: escaped(row.request),
+      [gettext("Task")]: row.task && taskHtml(row),
+    };
+    const fact = ([name, html]) => (html ? `<div><span class="jpmxcfs-dim">${name}</span> ${html}</div>` : "");
+    const hints = [userHint(row), ...(row.user || row.inGap ? [] : row.notes.map(sentence))].filter(Boolean);
+    const hint = (text) => `<p>${icon("info-circle", "info-blue")}${escaped(text)}</p>`;
+    return `${Object.entries(facts).map(fact).join("")}${hints.map(hint).join("")}<p class="jpmxcfs-lacks"></p>`;
+  }
+
+  function gapFactsHtml(row) {
+    const cause = row.gapEnd === 0 ? "" : "No node that can be asked has the changes of this time. ";
+    const texts = row.settings.length ? row.settings.map((gap) => gap.after) : [row.summary];
+    return [cause + sentence(texts[0]), ...texts.slice(1).map(sentence)].map(paragraph).join("");
+  }
+
+  // Below a row while it is selected. The values also show if they are what was searched for.
+  function detailsHtml(row) {
+    const [values, facts] = isGap(row) ? ["", gapFactsHtml(row)] : [valuesHtml(row), factsHtml(row)];
+    return `<div class="jpmxcfs-details jpmxcfs-text">${values}<div class="jpmxcfs-facts">${facts}</div></div>`;
+  }
+
+  // --- previews ---------------------------------------------------------------------------------
+
+  // What the undo does to a setting; "before" is the present value.
+  function effectsOf(setting, kind) {
+    const { label, before, after, byItems } = shownSetting(setting);
+    const [name, now, then] = [escaped(label), `<del>${escaped(before)}</del>`, `<ins>${escaped(after)}</ins>`];
+    if (kind === "permission" && !(before && after)) {
+      return [`${name} ${after ? "<ins>is granted again</ins>" : "<del>is revoked</del>"}`];
+    } else if (before && after && !byItems) {
+      return [`${name} is set back from ${now} to ${then}`];
+    }
+    const effects = [before && `${name} is removed: ${now}`, after && `${name} comes back: ${then}`].filter(Boolean);
+    return effects.length ? effects : [`${name} is set back`];
+  }
+
+  function effectsHtml(settings, kind) {
+    const items = settings.flatMap((setting) => effectsOf(setting, kind)).map((html) => `<li>${html}</li>`);
+    return items.length ? `<ul class="jpmxcfs-text">${items.join("")}</ul>` : "";
+  }
+
+  function commandHtml(command) {
+    const copy = link(`${icon("clipboard")}${gettext("Copy")}`, "copy");
+    const words = command.split(" ").map((word) => `<span>${escaped(word)}</span>`); // no break after "--"
+    return `<div class="jpmxcfs-command"><code>${words.join(" ")}</code>${copy}</div>`;
+  }
+
+  function copyCommand(anchor) {
+    getSelection().selectAllChildren(anchor.previousSibling);
+    if (document.execCommand("copy")) {
+      anchor.innerHTML = `${icon("check")}Copied`;
+    }
+  }
+
+  function reasonHtml(reason) {
+    const words = withChangeLinks(sentence(reason), () => true);
+    return `<p class="jpmxcfs-text">${icon("exclamation-triangle", "warning")}${words}</p>`;
+  }
+
+  // A refusal is "REASON; REMEDY". In the remedy, each quoted command is followed by what it does.
+  function refusalHtml(error, row) {
+    const [reason, ...remedies] = error.message.split("; ");
+    const [advice, ...ways] = remedies.join("; ").split(COMMAND);
+    const trimmed = (text) => text.replace(/^[ ,;]+|(?:^|[ ,;]+)(?:or|run)\s*$/g, "");
+    let html = reasonHtml(reason.replace(`change ${nameOf(row)} cannot`, "this change cannot"));
+    html += trimmed(advice) && `<p class="jpmxcfs-text">${withChangeLinks(sentence(trimmed(advice)), () => true)}</p>`;
+    for (let place = 0; place < ways.length; place += 2) {
+      const effect = trimmed(ways[place + 1]).replace(/^in a root shell ?/, "");
+      const [, node = row.source, rest = effect] = effect.match(/^on (\S+) (.*)/) ?? [];
+      html += paragraph(`As root on ${node}${rest && `, this ${rest}`}:`) + commandHtml(ways[place]);
+    }
+    if (!ways.length && error.status === REFUSED && !error.undone && !IS_LATE.test(error.message)) {
+      html += paragraph(`As root on ${row.source}, this says more:`) + commandHtml(`jpmxcfs undo ${nameOf(row)}`);
+    }
+    return html;
   }
 
   function previewHtml(plan) {
-    let html = plan.settings.length ? paragraph("These settings are set back:") + settingsHtml(plan.settings) : "";
+    let html = effectsHtml(plan.settings);
     if (plan.forRoot.length) {
-      html += paragraph("Only root can set these back:") + settingsHtml(plan.forRoot);
-      html += commandHtml(`As root on ${plan.source}, this sets all of them back:`, plan);
+      html += paragraph("Only a root shell can do this part:") + effectsHtml(plan.forRoot);
+      html += paragraph(`As root on ${plan.source}, this does the whole undo:`) + commandHtml(plan.command);
     }
-    return html + plan.notes.map(paragraph).join("") || paragraph("No setting has to be set back.");
-  }
-
-  function commandHtml(text, plan) {
-    return `${paragraph(text)}<pre>${escaped(plan.command)}</pre>`;
+    return html + plan.notes.map(sentence).map(paragraph).join("") || paragraph("No setting has to be set back.");
   }
 
   function wholePreviewHtml(plan) {
-    if (!plan.steps.length) {
-      const text = `The tab cannot undo this change. As root on ${plan.source}, this shows a preview and asks:`;
-      return plan.undone ? paragraph("This change is undone already.") : commandHtml(text, plan);
+    if (plan.undone) {
+      return paragraph("This change is undone already.");
+    } else if (!plan.steps.length) {
+      const reason = reasonHtml(`The tab cannot undo this change${plan.reason ? `: ${plan.reason}` : ""}`);
+      const way = paragraph(`As root on ${plan.source}, this shows a preview and asks:`);
+      return reason + way + commandHtml(plan.command);
     }
-    const verb = { created: " is created", removed: " is removed" };
-    const heading = (one) => `<p><b>${escaped(one.object)}</b>${verb[one.action] ?? ""}</p>`;
-    const html = plan.objects.map((one) => heading(one) + settingsHtml(settingsOf(one))).join("");
-    return paragraph("This is set back:") + html;
+    const verbs = { created: " <ins>comes back</ins>", removed: " <del>is removed</del>" };
+    const objectHtml = ({ object, title = object, kind, action, settings }) => {
+      const verb = kind === "permission" ? "" : (verbs[action] ?? "");
+      const heading = `${icon(OBJECTS[kind]?.[0] ?? "file-o")}<span class="jpmxcfs-strong">${escaped(title)}</span>`;
+      return `<p class="jpmxcfs-text">${heading}${verb}</p>${effectsHtml(settings, kind)}`;
+    };
+    return plan.objects.map(objectHtml).join("");
   }
 
   // --- CSV --------------------------------------------------------------------------------------
@@ -234,6 +529,54 @@
       }
       await pause();
     }
+  }
+
+  // --- links ------------------------------------------------------------------------------------
+
+  // As Proxmox does it for an address in the browser's history.
+  function openPage(type, id, page) {
+    const state = Ext.state.Manager.getProvider();
+    state.set(PAGE_STATES[type], { value: page }, true);
+    state.set("rid", { value: id }, true);
+  }
+
+  // The history lacks the task's UPID. Proxmox lists only the tasks whose logs the user may read.
+  async function openTask({ type, id, pid, node, time }) {
+    const filter = { source: "all", typefilter: type, until: time + 1, ...(/^\d+$/.test(id) && { vmid: id }) };
+    const tasks = await request("GET", `/nodes/${encodeURIComponent(node)}/tasks`, filter);
+    const running = tasks.filter((task) => (task.id ?? "") === id && (task.endtime ?? Infinity) >= time - 1);
+    const task = running.find((one) => one.pid === pid) ?? (running.length === 1 && running[0]);
+    if (!task) {
+      throw new Error(`The list of tasks on ${node} does not tell which one this was; it may have been rotated.`);
+    }
+    Ext.create("Proxmox.window.TaskViewer", { upid: task.upid, endtime: task.endtime }).show();
+  }
+
+  // --- privileges -------------------------------------------------------------------------------
+
+  // The needs of a row that the user does not meet. If Proxmox does not answer, it decides when it gets the undo.
+  async function unmetNeeds({ needs = [] }) {
+    const answers = new Map();
+    const isMet = async ({ path, orBelow, privileges }) => {
+      const key = orBelow ? "" : path;
+      answers.set(key, answers.get(key) ?? request("GET", "/access/permissions", key ? { path } : {}));
+      return Object.entries(await answers.get(key))
+        .filter(([other]) => !orBelow || `${other}/`.startsWith(`${path}/`))
+        .some(([, granted]) => privileges.some((privilege) => privilege in granted));
+    };
+    const met = await Promise.all(needs.map((need) => isMet(need).catch(() => true)));
+    return needs.filter((need, place) => !met[place]);
+  }
+
+  function needsText(needs) {
+    const choice = ({ privileges }) => (privileges.length > 2 ? "a privilege VM.Config.*" : privileges.join(" or "));
+    const on = (path) => [...new Set(needs.filter((need) => need.path === path).map(choice))].join(", ");
+    return [...new Set(needs.map((need) => need.path))].map((path) => `${on(path)} on ${path}`).join("; ");
+  }
+
+  // A guest's settings can be undone one by one.
+  function isUndoDenied(row, unmet) {
+    return unmet.length > 0 && (!row.guest || unmet.length === row.needs.length);
   }
 
   // --- undo -------------------------------------------------------------------------------------
@@ -393,15 +736,23 @@
     Ext.Msg.alert(title, remarks.map(paragraph).join(""));
   }
 
+  function closing(dialog, action) {
+    return (value) => {
+      dialog.close();
+      return action(value);
+    };
+  }
+
   // The dialog also shows a refusal, because a part of the change may still be undone.
-  async function previewUndo(row, path, afterwards) {
+  async function previewUndo(row, unmet, path, afterwards, showChange) {
     const { source } = row;
     const names = row.choices ?? []; // an older daemon offers none
-    const chosen = new Set(names);
+    const chosen = new Set(names.filter((name) => !unmet.some((need) => need.setting === name)));
     let preview;
     const checkbox = (name) => ({
-      boxLabel: escaped(name),
-      checked: true,
+      boxLabel: escaped(row.settings.find((setting) => setting.name === name)?.label ?? name),
+      checked: chosen.has(name),
+      disabled: !chosen.has(name),
       handler(box, isChecked) {
         chosen[isChecked ? "add" : "delete"](name);
         return showPlan();
@@ -409,16 +760,17 @@
     });
     const choices = { xtype: "checkboxgroup", fieldLabel: "Settings to undo", labelAlign: "top", columns: 3 };
     const dialog = Ext.create("Ext.window.Window", {
-      title: escaped(`Undo change ${nameOf(row)}${row.guest ? ` of ${row.object}` : ""}`),
+      title: escaped(`Undo change ${nameOf(row)}${row.guest ? ` of ${displayOf(row).title}` : ""}`),
+      cls: "jpmxcfs-dialog",
       modal: true,
       width: 600,
       maxHeight: 600,
       scrollable: true,
-      bodyPadding: "0 12 12 12",
+      bodyPadding: "4 12",
       layout: "anchor",
       items: [
         { ...choices, margin: "8 0 0 0", hidden: names.length < 2, items: names.map(checkbox) },
-        { xtype: "component", itemId: "preview" },
+        { xtype: "component", itemId: "preview", userCls: "x-selectable" },
       ],
       buttons: [
         { text: gettext("Undo"), itemId: "confirm", disabled: true, handler: confirmed },
@@ -427,6 +779,7 @@
     });
     await showPlan();
     dialog.show();
+    onLinks(dialog, { copy: copyCommand, change: closing(dialog, showChange) });
 
     async function showPlan() {
       const only = chosen.size < names.length && { only: names.filter((name) => chosen.has(name)).join(",") };
@@ -440,9 +793,10 @@
           asked.plan = await askPlan();
           html = (row.guest ? previewHtml : wholePreviewHtml)(asked.plan);
         } catch (error) {
-          html = paragraph(error.message);
+          html = error.undone ? paragraph(sentence(error.message)) : refusalHtml(error, row);
         }
       }
+      html += unmet.length ? paragraph(`The other settings need ${needsText(unmet)}.`) : "";
       // The user may have chosen again, or closed the dialog.
       if (asked === preview && !dialog.destroyed) {
         dialog.down("#preview").setHtml(html);
@@ -472,33 +826,34 @@
     return { text, renderer, variableRowHeight: true, sortable: false, menuDisabled: true, ...size };
   }
 
-  function textColumn(text, field, size) {
-    return column(text, (row) => `<div class="jpmxcfs-text">${escaped(row[field])}</div>`, size);
+  function textColumn(text, textOf, size) {
+    return column(text, (row) => `<div class="jpmxcfs-text jpmxcfs-value">${escaped(textOf(row))}</div>`, size);
   }
 
-  function changeColumns(isOfGuest) {
+  // A column with "widthMin" is hidden in a grid that is narrower.
+  function changeColumns() {
     return [
-      column(gettext("Time"), timeHtml, { width: 160 }),
-      column(gettext("User name"), userHtml, { width: 130, isFolded: true }),
-      textColumn(gettext("Node"), "node", { width: 90, isFolded: true }),
-      column(gettext("Summary"), (row) => changeHtml(row, isOfGuest), { flex: 1 }),
-      column("Change", nameHtml, { width: 90, isFolded: true }),
+      column(gettext("Time"), timeHtml, { width: 145 }),
+      column(gettext("User name"), userHtml, { width: 115, widthMin: NARROW_PIXELS }),
+      column(gettext("Node"), (row) => line(escaped(row.node)), { width: 90, widthMin: WIDE_PIXELS }),
+      column("Object", objectHtml, { flex: 1, maxWidth: 300, widthMin: NARROW_PIXELS }),
+      column(gettext("Description"), descriptionHtml, { flex: 1.8 }),
+      column("Change", (row) => nameHtml(nameOf(row)), { width: 90, widthMin: WIDE_PIXELS }),
     ];
   }
 
   function fold(grid, width) {
-    const isNarrow = width < WIDE_PIXELS;
-    grid.toggleCls("jpmxcfs-narrow", isNarrow);
-    grid.query("gridcolumn[isFolded]").forEach((folded) => folded.setHidden(isNarrow));
+    grid.toggleCls("jpmxcfs-narrow", width < NARROW_PIXELS);
+    grid.query("gridcolumn[widthMin]").forEach((folded) => folded.setHidden(width < folded.widthMin));
   }
 
   // A value that is older than the first node's period gets its author from the nodes of the older rows.
-  async function showBlame(path, source, rows) {
+  async function showBlame(path, source, rows, showChange) {
     const { settings } = await askHistory(`${path}/blame`, source ? { source } : {});
     for (const other of new Set(rows.map((row) => row.data.source).filter((node) => node !== source))) {
-      const named = (await askHistory(`${path}/blame`, { source: other })).settings.filter((line) => line.user);
-      for (const line of settings.filter((one) => !one.user)) {
-        Object.assign(line, named.find((one) => one.name === line.name && one.value === line.value));
+      const named = (await askHistory(`${path}/blame`, { source: other })).settings.filter((one) => one.user);
+      for (const old of settings.filter((one) => !one.user)) {
+        Object.assign(old, named.find((one) => one.name === old.name && one.value === old.value));
       }
     }
     const grid = {
@@ -507,21 +862,25 @@
       store: { fields: ["name", "value", "number", "changeName", "time", "user", "appliedBy"], data: settings },
       viewConfig: { enableTextSelection: true },
       columns: [
-        textColumn("Setting", "name", { width: 140 }),
-        textColumn(gettext("Value"), "value", { flex: 1 }),
-        column(gettext("Time"), (line) => timeText(line.time), { width: 160 }),
-        textColumn(gettext("User name"), "user", { width: 130 }),
-        textColumn("Applied by", "appliedBy", { width: 130, hidden: !settings.some((line) => line.appliedBy) }),
-        column("Change", nameHtml, { width: 90 }),
+        textColumn("Setting", (one) => one.label ?? one.name, { width: 170 }),
+        textColumn(gettext("Value"), (one) => one.shownValue ?? one.value, { flex: 1 }),
+        textColumn(gettext("Time"), (one) => timeText(one.time), { width: 150 }),
+        textColumn(gettext("User name"), (one) => one.user, { width: 130 }),
+        textColumn("Applied by", (one) => one.appliedBy, { width: 130, hidden: !settings.some((it) => it.appliedBy) }),
+        column("Change", (one) => withChangeLinks(String(nameOf(one)), () => true), { width: 90 }),
       ],
     };
-    const title = "Who set each setting";
-    Ext.create("Ext.window.Window", { title, modal: true, width: 900, height: 500, layout: "fit", items: grid }).show();
+    const size = { modal: true, width: 900, height: 500, layout: "fit" };
+    const dialog = Ext.create("Ext.window.Window", { title: "Who set each setting", ...size, items: grid });
+    dialog.show();
+    onLinks(dialog, { change: closing(dialog, showChange) });
   }
 
   async function showFindings(source) {
     const { findings } = await askHistory("/findings", source ? { source } : {});
-    const line = (one) => paragraph(`${one.hint ? "Hint: " : ""}${one.place}: ${one.text}`);
+    const symbol = (one) =>
+      one.hint ? icon("info-circle", "info-blue", "Hint") : icon("exclamation-triangle", "warning");
+    const finding = (one) => `<p class="jpmxcfs-text">${symbol(one)}${escaped(`${one.place}: ${one.text}`)}</p>`;
     Ext.create("Ext.window.Window", {
       title: "Findings of jpmxcfs check",
       modal: true,
@@ -529,12 +888,13 @@
       maxHeight: 600,
       scrollable: true,
       bodyPadding: "0 12",
-      html: findings.map(line).join("") || paragraph("The configuration has no findings."),
+      html: findings.map(finding).join("") || paragraph("The configuration has no findings."),
     }).show();
   }
 
   function isInHeading(row, search = "") {
-    const heading = `${row.object} ${row.summary} ${row.changeName}`.toLowerCase();
+    const { title, description } = displayOf(row);
+    const heading = [row.object, title, description, row.changeName, row.client].join(" ").toLowerCase();
     const words = search.toLowerCase().split(/\s+/);
     return words.every((word) => heading.includes(word));
   }
@@ -551,6 +911,8 @@
     let newestLoad = 0;
     let isLoading = false;
     let shown = []; // the rows of the grid
+    let notes = []; // about the nodes whose changes have no user
+    let selection; // the selected row, with its unmet needs
 
     function filters() {
       const field = (name) => grid.down(`#${name}`).getValue();
@@ -559,10 +921,10 @@
       const all = {
         user: field("user"),
         search: field("search"),
-        kind: field("kind"),
+        kind: field("kind") !== DESTROYED && field("kind"),
         since: isValid("since") && seconds(field("since"), 0),
         until: isValid("until") && seconds(field("until"), 1),
-        destroyed: grid.down("#destroyed")?.pressed && 1,
+        destroyed: field("kind") === DESTROYED && 1,
       };
       return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
     }
@@ -584,8 +946,10 @@
       do {
         page = await pageAfter(page, parameters, onRetry);
         newestSource = before || count ? newestSource : page.source;
-        const more = (row) => ({ source: page.source, isFoundBySetting: !isInHeading(row, parameters.search) });
-        changes.push(...page.changes.map((row) => ({ ...row, ...more(row) })));
+        const ofPage = { source: page.source, notes: page.notes ?? [] };
+        const isFoundBySetting = (row) =>
+          row.settings.length > 0 && !isGap(row) && !isInHeading(row, parameters.search);
+        changes.push(...page.changes.map((row) => ({ ...row, ...ofPage, isFoundBySetting: isFoundBySetting(row) })));
         isShort = page.older > VERSION_MARK || (skipsEmpty && !changes.some((row) => row.number));
       } while (isShort && page.older && ++count < EMPTY_PAGES_MAX);
       return { ...page, changes };
@@ -612,9 +976,9 @@
       }
     }
 
-    function showNotes(notes) {
-      grid.down("#trouble").setHtml(notes.map(escaped).join("<br>"));
-      grid.down("#trouble").setHidden(!notes.length);
+    function showTrouble(texts) {
+      grid.down("#trouble").setHtml(texts.map(escaped).join("<br>"));
+      grid.down("#trouble").setHidden(!texts.length);
     }
 
     // ExtJS adds a field to the rows that it gets.
@@ -629,16 +993,18 @@
           grid.getSelectionModel().select(place);
         }
       }
-      const hasOthers = rows.some((row) => row.user === ANOTHER_USER);
       const unfinished = older && !rows.some((row) => row.number) ? [UNFINISHED] : [];
-      showNotes([...(page.notes ?? []), ...(hasOthers ? [USER_HINTS[ANOTHER_USER]] : []), ...unfinished]);
+      showTrouble([...(page.trouble ? [page.trouble] : []), ...unfinished]);
+      notes = page.notes?.map(sentence) ?? notes;
+      grid.down("#notes").setTooltip(notes.map(escaped).join("<br>"));
+      grid.down("#notes").setHidden(!notes.length);
       grid.down("#older").setDisabled(!older);
     }
 
     async function load(before) {
       const thisLoad = ++newestLoad;
       const isWanted = () => !grid.destroyed && thisLoad === newestLoad;
-      const onRetry = (error) => isWanted() && showNotes([`Waiting: ${error.message}`]);
+      const onRetry = (error) => isWanted() && showTrouble([`Waiting: ${error.message}`]);
       grid.down("#older").setDisabled(true);
       isLoading = true;
       const page = await nextPage(before, true, onRetry).catch((error) => ({ error }));
@@ -647,9 +1013,12 @@
       }
       isLoading = false;
       if (page.error) {
-        show({ source, older: before, notes: [page.error.message] }, before ? shown : []);
+        show({ source, older: before, trouble: page.error.message }, before ? shown : []);
       } else {
         show(page, before ? [...shown, ...page.changes] : page.changes);
+      }
+      if (!before) {
+        grid.getView().scrollTo(0, 0);
       }
     }
 
@@ -666,7 +1035,7 @@
       }
       isLoading = false;
       if (page.error) {
-        show({ source, older, notes: [`The list may be out of date: ${page.error.message}`] }, shown);
+        show({ source, older, trouble: `The list may be out of date: ${page.error.message}` }, shown);
         return;
       }
       const end = shown.findLastIndex((row) => isSameRow(row, page.changes.at(-1))) + 1;
@@ -674,54 +1043,154 @@
       show(kept.length ? { ...page, source, older } : page, [...page.changes, ...kept]);
     }
 
+    // The button is enabled once it is known that the user has the privileges.
+    async function select(record) {
+      const row = record?.data;
+      const button = grid.down("#undo");
+      const asked = (selection = { row, unmet: [] });
+      button.setDisabled(true);
+      button.setTooltip("");
+      if (!row?.guest && !row?.kind) {
+        return;
+      }
+      asked.unmet = await unmetNeeds(row);
+      if (asked !== selection || grid.destroyed) {
+        return;
+      }
+      const isDenied = isUndoDenied(row, asked.unmet);
+      button.setDisabled(isDenied);
+      if (isDenied) {
+        const text = escaped(`Undo needs ${needsText(asked.unmet)}.`);
+        button.setTooltip(text);
+        grid.getView().getNode(record).querySelector(".jpmxcfs-lacks").innerHTML = icon("lock") + text;
+      }
+    }
+
+    // Without the events of the fields, each of which would load the list.
+    function setFilters(values) {
+      for (const [name, value] of Object.entries(values)) {
+        const field = grid.down(`#${name}`);
+        field.suspendEvent("change");
+        field.setValue(value);
+        field.resumeEvent("change");
+      }
+      return load(0);
+    }
+
+    // A change that is not loaded is searched for. The search also finds its undos, which are newer.
+    async function showChange(name) {
+      const place = () => shown.findIndex((row) => row.changeName === name);
+      if (place() < 0) {
+        await setFilters({ search: name, kind: null, user: "", since: null, until: null });
+      }
+      for (let pages = 0; place() < 0 && older && pages < EMPTY_PAGES_MAX && !grid.destroyed; pages++) {
+        await load(older);
+      }
+      if (grid.destroyed) {
+        return;
+      } else if (place() >= 0) {
+        grid.getSelectionModel().select(place());
+        grid.getView().getNode(place()).scrollIntoView({ block: "nearest" });
+      } else if (!older) {
+        showTrouble([`This tab has no row of the change ${name}.`]);
+      }
+    }
+
+    // No filter applies while it is out of sight.
+    function toggleFilters() {
+      const isOpen = grid.down("#filter").pressed;
+      const { user, since, until } = filters();
+      grid.down("#filters").setHidden(!isOpen);
+      return !isOpen && (user || since || until) && setFilters({ user: "", since: null, until: null });
+    }
+
     const reload = () => load(0);
     const report = (error) => tell(gettext("Error"), [error.message]);
+    onLinks(grid, { page: openPage, change: showChange, task: (task) => openTask(task).catch(report) });
     return {
       reload,
       follow,
-      loadOlder: () => load(older),
-      undo: () => previewUndo(grid.getSelection()[0].data, path, reload).catch(report),
+      select,
+      toggleFilters,
+      loadOlder: () => older && !isLoading && load(older),
+      undo: () => previewUndo(selection.row, selection.unmet, path, reload, showChange).catch(report),
       save: () => save().catch(report),
-      blame: () => showBlame(path, newestSource, grid.getStore().getRange()).catch(report),
+      blame: () => showBlame(path, newestSource, grid.getStore().getRange(), showChange).catch(report),
       findings: () => showFindings(newestSource).catch(report),
+      notes: () => tell("Changes without a user", notes),
     };
   }
 
-  // ExtJS makes a new grid from this each time that the tab is opened.
-  function tabItem(path, type) {
+  // One toolbar, so that the rows get the height. A second one with further filters opens on request.
+  function toolbars(type) {
     const act = (name) => (control) => control.up("grid").jpmxcfs[name]();
     const button = (itemId, text, action, more) => ({ itemId, text, handler: act(action), ...more });
+    const symbol = (name, tip) => ({ iconCls: `fa fa-${name}`, tooltip: tip, ariaLabel: tip });
     const filter = (xtype, itemId, emptyText, more) => ({
       xtype,
       itemId,
       emptyText,
-      width: 115,
+      width: 130,
       listeners: { change: { fn: act("reload"), buffer: TYPING_MILLIS } },
       ...more,
     });
     const ownButtons = {
-      guest: ["-", button("blame", "Blame", "blame", { tooltip: "Who set each setting, and when" })],
+      guest: [button("blame", "Blame", "blame", { tooltip: "Who set each setting, and when" })],
       node: [],
-      datacenter: [
-        "-",
-        button("destroyed", "Destroyed Guests", "reload", { enableToggle: true }),
-        button("findings", "Findings", "findings"),
-      ],
+      datacenter: [button("findings", "Findings", "findings", { tooltip: "Problems in the present configuration" })],
     };
-    const buttons = [
-      button("reload", gettext("Reload"), "reload"),
-      button("undo", gettext("Undo"), "undo", { disabled: true }),
-      button("save", "Save CSV", "save", { tooltip: "All rows of the filter, also those that are not loaded" }),
-      ...ownButtons[type],
-    ];
     const kinds = KINDS.filter((kind) => type === "datacenter" || kind[2]?.includes(type)).map((it) => [it[1], it[0]]);
-    const fields = [
-      filter("textfield", "search", gettext("Search"), { width: 200, maxLength: 128, enforceMaxLength: true }),
-      filter("combobox", "kind", "Kind", { width: 160, editable: false, store: [["", gettext("All")], ...kinds] }),
-      filter("textfield", "user", "Changed by", { maxLength: 128, enforceMaxLength: true }),
+    const text = { maxLength: 128, enforceMaxLength: true };
+    const main = [
+      button("reload", "", "reload", symbol("refresh", gettext("Reload"))),
+      // A disabled button gets no events, and so would show no tooltip.
+      button("undo", gettext("Undo"), "undo", { disabled: true, style: { pointerEvents: "auto" } }),
+      ...ownButtons[type],
+      button("save", "Save CSV", "save", { tooltip: "All rows of the filter, also those that are not loaded" }),
+      button("older", "Load Older", "loadOlder", { disabled: true }),
+      "->",
+      button("notes", "", "notes", { ...symbol("exclamation-triangle warning", "Notes"), hidden: true }),
+      filter("textfield", "search", gettext("Search"), { ...text, flex: 20, minWidth: 90, maxWidth: 240 }),
+      filter("combobox", "kind", "Kind", {
+        flex: 15,
+        minWidth: 80,
+        maxWidth: 170,
+        editable: false,
+        matchFieldWidth: false,
+        store: [["", gettext("All")], ...kinds],
+      }),
+      button("filter", "", "toggleFilters", { ...symbol("filter", "Filter by user and days"), enableToggle: true }),
+    ];
+    const further = [
+      "->",
+      filter("textfield", "user", "Changed by", { ...text, width: 150 }),
       filter("datefield", "since", gettext("Since"), { format: "Y-m-d" }),
       filter("datefield", "until", gettext("Until"), { format: "Y-m-d" }),
     ];
+    return [
+      { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: main },
+      { xtype: "toolbar", dock: "top", itemId: "filters", hidden: true, items: further },
+      { xtype: "component", dock: "top", itemId: "trouble", userCls: "pmx-hint", padding: 10, hidden: true },
+    ];
+  }
+
+  function detailsOf(data, place, record) {
+    const row = record.data;
+    const found = row.isFoundBySetting ? "jpmxcfs-found" : "";
+    return { rowBody: detailsHtml(row), rowBodyCls: `jpmxcfs-more ${found} ${rowClass(row)}` };
+  }
+
+  function loadOlderAtEnd(grid) {
+    const list = grid.getView().el.dom;
+    list.addEventListener("scroll", () => {
+      if (list.scrollHeight - list.scrollTop - list.clientHeight < NEAR_END_PIXELS) {
+        grid.jpmxcfs.loadOlder();
+      }
+    });
+  }
+
+  // ExtJS makes a new grid from this each time that the tab is opened.
+  function tabItem(path, type) {
     return {
       xtype: "grid",
       itemId: ITEM_ID,
@@ -729,25 +1198,28 @@
       iconCls: "fa fa-clock-o",
       bufferedRenderer: false,
       store: { fields: ["number", "changeName", "time", "user", "node", "object", "action", "summary", "settings"] },
-      viewConfig: { enableTextSelection: true, emptyText: "No changes to show", preserveScrollOnRefresh: true },
-      columns: changeColumns(type === "guest"),
-      dockedItems: [
-        { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: buttons },
-        { xtype: "toolbar", dock: "top", overflowHandler: "scroller", items: fields },
-        { xtype: "toolbar", dock: "bottom", items: [button("older", "Load Older", "loadOlder", { disabled: true })] },
-        { xtype: "component", dock: "top", itemId: "trouble", userCls: "pmx-hint", padding: 10, hidden: true },
-      ],
+      viewConfig: {
+        enableTextSelection: true,
+        emptyText: "No changes to show",
+        preserveScrollOnRefresh: true,
+        stripeRows: false,
+        getRowClass: (record) => rowClass(record.data),
+      },
+      features: [{ ftype: "rowbody", getAdditionalData: detailsOf }],
+      columns: changeColumns(),
+      dockedItems: toolbars(type),
       listeners: {
         afterrender: (grid) => {
           grid.jpmxcfs = listing(grid, path);
           grid.jpmxcfs.reload();
           grid.jpmxcfs.timer = setInterval(grid.jpmxcfs.follow, FOLLOW_MILLIS);
+          loadOlderAtEnd(grid);
         },
         destroy: (grid) => clearInterval(grid.jpmxcfs?.timer),
         itemclick: (view, record, element) => element.scrollIntoView({ block: "nearest" }), // it has just opened
         resize: fold,
         selectionchange: function (model, selected) {
-          this.down("#undo").setDisabled(!selected[0]?.data.guest && !selected[0]?.data.kind);
+          this.jpmxcfs.select(selected[0]);
         },
       },
     };

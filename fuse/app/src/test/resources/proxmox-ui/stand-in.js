@@ -3,16 +3,33 @@ const log = (text) => document.getElementById("log").append(`${text}\n`);
 const answers = []; // of the API, in the order of the requests
 const dialogs = [];
 
+// Links are logged in brackets, icons by their names, and tooltips in braces, as ExtJS would read them.
 function show(kind, html) {
   const element = document.body.appendChild(document.createElement("div"));
   element.innerHTML = html;
-  log(`${kind}: ${element.textContent}`);
+  const copy = element.cloneNode(true);
+  for (const owner of copy.querySelectorAll("[data-qtip]")) {
+    const tip = document.body.appendChild(document.createElement("div"));
+    tip.innerHTML = owner.dataset.qtip;
+    owner.append(`{${tip.textContent}}`);
+  }
+  copy.querySelectorAll("i").forEach((icon) => icon.prepend(`(${icon.classList[1]})`));
+  copy.querySelectorAll("a").forEach((link) => link.replaceWith(`[${link.textContent}]`));
+  copy.querySelectorAll(".jpmxcfs-folded").forEach((folded) => folded.remove());
+  copy.querySelectorAll("td, th, li, p, .jpmxcfs-facts > div").forEach((part) => part.textContent && part.append(" / "));
+  log(`${kind}: ${copy.textContent.replaceAll("\u00a0", "")}`.trimEnd());
+  return element;
 }
 
 function showRows(columns, rows) {
-  for (const row of rows) {
-    show("row", columns.map((column) => column.renderer(undefined, {}, { data: row })).join("|"));
-  }
+  const cells = (row) => columns.map((column) => column.renderer(undefined, {}, { data: row }));
+  return rows.map((row) => show("row", cells(row).join("|")));
+}
+
+// Clicks the link with a text in a grid or dialog.
+function click(component, text) {
+  const link = [...component.el.dom.querySelectorAll("a")].findLast((one) => one.textContent === text);
+  link.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
 }
 
 // A download is logged, with its invisible characters.
@@ -23,14 +40,19 @@ class Grid {
   constructor(config) {
     this.config = config;
     this.rows = [];
+    this.el = { dom: document.body.appendChild(document.createElement("div")) };
     this.controls = config.dockedItems
-      .flatMap((docked) => docked.items ?? [docked])
+      .flatMap((docked) => [docked, ...(docked.items ?? [])])
       .filter((item) => item.itemId)
       .map((item) => ({
         ...item,
         up: () => this,
         isValid: () => true,
         getValue() { return this.value; },
+        setValue(value) { this.value = value; },
+        suspendEvent() {},
+        resumeEvent() {},
+        setTooltip: (html) => html && show(`tooltip of ${item.itemId}`, html),
         setDisabled(disabled) { this.disabled = disabled; },
         setHidden(hidden) { this.hidden = hidden; },
         setHtml: (html) => html && show(item.itemId, html),
@@ -44,16 +66,22 @@ class Grid {
   getRange() { return this.rows.map((data) => ({ data })); }
   getSelection() { return this.selected ?? []; }
   getSelectionModel() { return this; }
+  scrollTo() {}
+  getView() { return this; }
+  getNode() { return this.el.dom; }
 
   loadData(rows) {
     this.rows = rows;
     this.selected = [];
-    showRows(this.config.columns, this.rows);
+    this.el.dom.replaceChildren(...showRows(this.config.columns, this.rows));
   }
 
   select(index) {
     this.selected = [{ data: this.rows[index] }];
     this.config.listeners.selectionchange.call(this, undefined, this.selected);
+    const { rowBody, rowBodyCls } = this.config.features[0].getAdditionalData({}, index, this.selected[0]);
+    this.el.dom.append(show(`selected (${rowBodyCls.split(/ +/).slice(1).join(" ").trim()})`, rowBody));
+    return new Promise((resolve) => setTimeout(resolve, 10)); // until the privileges are known
   }
 
   press(id) {
@@ -92,27 +120,41 @@ Object.assign(window, {
   Blob: function (parts) { return parts; },
   gettext: (text) => text,
   setInterval: (tick) => (window.tick = tick), // the test calls it
-  PVE: { panel: { Config } },
+  click,
+  PVE: {
+    panel: { Config },
+    data: { ResourceStore: { getById: (id) => id === "qemu/100" && { data: { id, type: "qemu" } } } },
+  },
   Ext: {
-    state: { Manager: { get: () => ({ dc: { "Sys.Audit": 1 }, nodes: {} }) } },
-    Date: { format: (date) => date.toISOString().slice(0, 10) },
+    state: {
+      Manager: {
+        get: () => ({ dc: { "Sys.Audit": 1 }, nodes: {} }),
+        getProvider: () => ({ set: (name, { value }) => log(`state: ${name}=${value}`) }),
+      },
+    },
+    Date: { format: (date) => date.toISOString().slice(0, 19).replace("T", " ") },
     Msg: { alert: (title, html) => show(title, html) },
     create(type, config) {
       dialogs.push(config);
+      const el = (config.el = { dom: document.body.appendChild(document.createElement("div")) });
       const grid = config.items?.columns && config.items;
+      const label = (box) => (box.disabled ? `${box.boxLabel} (disabled)` : box.boxLabel);
+      const boxes = () => (config.items[0].hidden ? "" : config.items[0].items.map(label));
       const open = () =>
-        grid ? showRows(grid.columns, grid.store.data) : show("dialog", `${config.title}|${config.html ?? boxes()}`);
-      const boxes = () => (config.items[0].hidden ? "" : config.items[0].items.map((box) => box.boxLabel));
+        grid
+          ? el.dom.append(...showRows(grid.columns, grid.store.data))
+          : show("dialog", config.upid ?? `${config.title}|${config.html ?? boxes()}`);
       const down = (selector) => ({
-        setHtml: (html) => show(selector, html),
+        setHtml: (html) => el.dom.append(show(selector, html)),
         setDisabled: (disabled) => disabled || log(`${selector} is enabled`),
       });
-      return { show: open, down, close() {}, setLoading() {} };
+      return { el, show: open, down, close() {}, setLoading() {} };
     },
   },
   Proxmox: {
     NodeName: "node1",
     Utils: {
+      format_task_description: (type, id) => `${type} ${id}`,
       API2Request({ method, url, params, success, failure }) {
         log(`${method} ${url} ${new URLSearchParams(params)}`.trim());
         // An undo must go on although its announcement is refused, as by an older node.

@@ -1,5 +1,5 @@
 // A user's visit to the tab. TabScriptIT compares the log with visit.txt.
-/* global PVE, answers, dialogs, log, tick */
+/* global PVE, answers, click, dialogs, log, tick */
 (async function () {
   const HTML = "<img alt=x>";
   const settled = () => new Promise((resolve) => setTimeout(resolve, 4000)); // of the browser's virtual time
@@ -38,13 +38,13 @@
   });
   const creation = { ...row, settings: [], action: "created" };
   await step("older changes, as an older daemon sends them", [page(5), page(0, creation)], () => grid.press("older"));
-  await step("the end", [], () => {
+  await step("the end", [], async () => {
     grid.press("older");
-    grid.select(1);
+    await grid.select(1);
     grid.press("undo");
   });
-  await step("preview", [plan], () => {
-    grid.select(0);
+  await step("preview", [plan], async () => {
+    await grid.select(0);
     grid.press("undo");
   });
   const task = ["UPID:node1:1", { status: "running" }, { status: "stopped", exitstatus: "OK" }];
@@ -62,8 +62,8 @@
   await step("the whole change is refused", [page(0, { ...undoable, choices: ["cores", HTML, "net1"] })], () =>
     grid.press("reload"),
   );
-  await step("its dialog", [conflict], () => {
-    grid.select(0);
+  await step("its dialog", [conflict], async () => {
+    await grid.select(0);
     grid.press("undo");
   });
   const choose = (index, isChecked) => dialogs[1].items[0].items[index].handler(undefined, isChecked);
@@ -123,8 +123,8 @@
   await step("other rules", [whole, null, null, [...rules, ...rules], null, null, whole, page(0)], send);
   await step("a step cannot be set back", [whole, null, null, rules, denied, null, denied, page(0)], send);
   await step("no answer", [whole, null, { status: 596, message: "timeout" }, page(0, grant)], send);
-  await step("only the shell can", [{ ...whole, steps: [] }], () => {
-    grid.select(0);
+  await step("only the shell can", [{ ...whole, steps: [] }], async () => {
+    await grid.select(0);
     grid.press("undo");
   });
   const ofNode3 = { ...page(0, undoable), source: "node3" };
@@ -135,9 +135,83 @@
   await step("blame from both", [{ settings: [blame[1]] }, { settings: [{ ...blame[1], user: "bob" }] }], () =>
     grid.press("blame"),
   );
-  await step("undo on the node of the row", [conflict], () => {
-    grid.select(0);
+  await step("undo on the node of the row", [conflict], async () => {
+    await grid.select(0);
     grid.press("undo");
+  });
+
+  const display = (title, description, more) => ({ title, description, emphasis: "", link: null, mentions: [], ...more });
+  const need = (setting, privilege, more) => ({ setting, path: "/vms/100", privileges: [privilege], ...more });
+  const memory = { name: "memory", label: "Memory", before: "512", after: "1024", shownAfter: "1 GiB" };
+  const edit = { ...undoable, kind: "vm", user: "bob@pve", client: "192.0.2.9", request: `PUT /${HTML}` };
+  Object.assign(edit, {
+    display: display(`VM 100 (${HTML})`, "Undo of bcdfghjk: Memory: a -> b, Tag cdfghjkl", { link: "100" }),
+    task: { type: "qmconfig", id: "100", pid: 42 },
+    settings: [memory, settings[1]],
+    choices: ["memory", "cores"],
+    needs: [need("memory", "VM.Config.Memory"), need("cores", "VM.Config.CPU")],
+  });
+  edit.display.mentions = ["bcdfghjk"];
+  const granted = {
+    ...grant,
+    display: display("Permission /", "Role R granted", { emphasis: "grant", link: `/ "${HTML}` }),
+    needs: [need("", "User.Modify", { path: "/access/groups", orBelow: true })],
+  };
+  const hidden = { ...edit, changeName: "dfghjklm", user: "", display: display("VM 101", "Created", { link: "101" }) };
+  Object.assign(hidden, { task: null, needs: [] });
+  const left = { ...hidden, changeName: "fghjklmn", inGap: true, display: display("VM 100 (earlier)", "Destroyed") };
+  const gap = { number: 0, changeName: "", time: 60, gapEnd: 120, user: "", object: "history", settings: [] };
+  gap.summary = "not recorded from 1 to 2";
+  const start = { ...gap, time: 1, gapEnd: 0, display: display("Start of the history", "") };
+  const day = page(0, edit, hidden, left, { ...gap, display: display("Gap", "") }, start);
+  await step("rows for reading: links only to what is in the tree", [{ ...day, notes: [`no observer on ${HTML}`] }], () => {
+    grid = panel({ id: "root" }).open("jpmxcfs-history");
+  });
+  await step("details without a user, and of a gap", [], async () => {
+    for (const place of [1, 2, 3]) {
+      await grid.select(place);
+    }
+    grid.press("undo");
+    grid.press("notes");
+  });
+  await step("an object opens its page", [], () => click(grid, `VM 100 (${HTML})`));
+  await step("an auditor cannot press Undo", [{ "/vms/100": { "VM.Audit": 1 } }], async () => {
+    await grid.select(0);
+    grid.press("undo");
+  });
+  const tasks = [41, 42].map((pid) => ({ upid: `UPID:${pid}`, id: "100", pid, endtime: 1 }));
+  await step("a task opens its log", [tasks], () => click(grid, "qmconfig 100"));
+  await step("no guess among tasks", [[tasks[0], tasks[0]]], () => click(grid, "qmconfig 100"));
+  const ofMemory = { ...plan, settings: [memory], forRoot: [], notes: [] };
+  await step("a user may undo a part", [{ "/vms/100": { "VM.Config.Memory": 0 } }, ofMemory], async () => {
+    await grid.select(0);
+    grid.press("undo");
+  });
+  const remedy = "'jpmxcfs undo kqzmtwbr --cascade' undoes both, or 'qm migrate 100 n' on node3 moves it; 'qm a;b' no";
+  const refusal = { status: 409, message: `change kqzmtwbr cannot be undone: ${HTML} in change bcdfghjk; ${remedy}` };
+  await step("a refusal has commands to copy", [{ status: 500, message: "unknown" }, refusal], async () => {
+    await grid.select(0);
+    grid.press("undo");
+  });
+  const ofOthers = { "/access/groups-x": { "User.Modify": 1 }, "/access/groups/ops": { "Sys.Audit": 1 } };
+  const searched = [page(5, edit), {}, page(0, granted), {}, ofOthers]; // the selection is checked after each page
+  await step("its name of a change leads to the row", searched, () => click(dialogs.at(-1), "bcdfghjk"));
+  const items = { name: "vms", label: "Guest", before: "101", after: "102", byItems: true };
+  const objects = [
+    { title: "Permission /", kind: "permission", action: "removed", settings: [{ label: "Role R", before: "x" }] },
+    { title: "Permission /vms", kind: "permission", action: "created", settings: [{ label: "Role R", after: "x" }] },
+    { title: `Pool ${HTML}`, kind: "pool", action: "created", settings: [items] },
+  ];
+  const ofGroup = { "/access/groups/ops": { "User.Modify": 1 } };
+  await step("a preview says the direction", [ofGroup, { ...whole, objects }], async () => {
+    await grid.select(1);
+    grid.press("undo");
+  });
+  await step("the reason for the shell", [{ ...whole, steps: [], reason: HTML }], () => grid.press("undo"));
+  await step("destroyed guests", [page(0)], () => grid.type("kind", "destroyed"));
+  await step("closing the filters clears them", [page(0), page(0)], () => {
+    grid.type("user", "bob");
+    grid.press("filter");
   });
   log(`images: ${document.images.length}`);
 })();

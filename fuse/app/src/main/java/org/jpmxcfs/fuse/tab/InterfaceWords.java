@@ -131,6 +131,7 @@ final class InterfaceWords {
             case GUEST_FIREWALL, NODE_FIREWALL -> "Firewall of";
             case CLUSTER_FIREWALL -> "Datacenter Firewall";
             case DATACENTER -> "Datacenter Options";
+            case PERMISSION -> "Permission on";
             case TOKEN -> "API Token";
             case REPLICATION -> "Replication Job";
             case HA_RESOURCE -> "HA Resource";

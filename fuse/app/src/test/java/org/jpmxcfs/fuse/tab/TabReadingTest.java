@@ -78,8 +78,8 @@ class TabReadingTest {
                     user.cfg $ user:b@pve:1:0:::::: $ user:b@pve:0:0:::::: $ User b@pve: Disabled $ ''
                     user.cfg $ group:g::: $ group:g:b@pve:: $ Group g: Member added: b@pve $ grant
                     user.cfg $ role:R:VM.Audit: $ role:R:VM.Audit,Sys.Modify: $ Role R: Privilege added: Sys.Modify $ grant
-                    user.cfg $ '' $ acl:1:/:@ops:Administrator: $ Permission /: Role Administrator granted to group ops $ grant
-                    user.cfg $ acl:1:/vms:b@pve:NoAccess: $ '' $ Permission /vms: Role NoAccess revoked from b@pve $ removal
+                    user.cfg $ '' $ acl:1:/:@ops:Administrator: $ Permission on /: Role Administrator granted to group ops $ grant
+                    user.cfg $ acl:1:/vms:b@pve:NoAccess: $ '' $ Permission on /vms: Role NoAccess revoked from b@pve $ removal
                     priv/shadow.cfg $ b:x: $ b:y: $ User b@pve: Password changed $ secret
                     """)
     void shouldUseTheWordsOfProxmoxAndMarkWhatMatters(
