@@ -207,10 +207,7 @@ record FileUndo(
         Versions all = new Versions(guest.toString(), before, after, present);
         VolumeHistory volumes =
                 new VolumeHistory(context.view(), context.versions(), head, file, guest);
-        EditOrigins origins =
-                later.all().stream().anyMatch(EditOrigins::replacesGuest)
-                        ? EditOrigins.PROXMOX
-                        : EditOrigins.of(List.of(new Change(head, List.of(file))));
+        EditOrigins origins = volumes.origins();
         Reversal reversal = GuestReversal.of(all, volumes.facts(draft, target), origins);
         boolean movesBack = !from.equals(to) && movesBack(head, file, draft, target);
         if (present.isPresent() && (movesBack || !Versions.isSame(present, reversal.content()))) {
@@ -229,7 +226,6 @@ record FileUndo(
                 isRenamed ? new Reversal(Optional.empty(), List.of()) : reversal);
         if (present.isEmpty() && reversal.content().isPresent()) {
             file.guest().ifPresent(owner -> draft.bringBack(guest.id(), owner.life()));
-            draft.noteWay(guest.toString(), true); // it may take the place of a later guest
         }
         if (movesBack) {
             moveBack(guest, from);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -21,21 +22,28 @@ final class RemainingFindings {
 
     private RemainingFindings() {}
 
-    /** One line for each. The draft must be without the whole changes. */
+    /**
+     * One line for each.
+     *
+     * @param undone newest first
+     * @param draft the tree without them
+     */
     static List<String> of(ChangeUndo.Context context, List<Change> undone, Draft draft)
             throws IOException {
-        Map<String, Optional<byte[]>> files = new HashMap<>();
+        Map<String, Optional<byte[]>> earlier = new HashMap<>();
         for (ChangedFile file : undone.stream().flatMap(it -> it.files().stream()).toList()) {
-            for (String path : file.isDirectory() ? List.<String>of() : file.paths()) {
-                files.put(path, draft.content(path));
+            if (!file.isDirectory()) {
+                earlier.put(draft.locate(file.path()), context.versions().before(file));
             }
         }
-        for (String path : draft.paths()) {
-            files.put(path, draft.content(path));
+        Map<String, Optional<byte[]>> planned = new HashMap<>();
+        for (String path :
+                Stream.concat(earlier.keySet().stream(), draft.paths().stream()).toList()) {
+            planned.put(path, draft.content(path));
         }
-        ConfigCheck.Lasting lasting = ConfigCheck.lastingDespite(draft.tree(), files);
-        List<ConfigFault> faults =
-                lasting.faults().stream().filter(it -> !it.finding().hint()).toList();
+        // Only the history tells which change has caused a fault, but a search of it is slow.
+        ConfigCheck.Lasting lasting = ConfigCheck.lastingDespite(draft.tree(), planned, earlier);
+        List<ConfigFault> faults = lasting.faults();
         if (faults.isEmpty()) {
             return List.of();
         }

@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.undo.plan.DiskExchanges;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.undo.reversal.EditOrigins;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.VolumeFacts;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
@@ -76,6 +77,17 @@ record VolumeHistory(
                 otherGuests(touched, draft),
                 formerGuests(),
                 dispensable(target));
+    }
+
+    /** Whether the change was an edit. That no longer matters after a backup was restored. */
+    EditOrigins origins() throws IOException {
+        boolean isReplaced =
+                head.isEdit()
+                        && new LaterChanges(view, versions, file, Set.of())
+                                .all().stream().anyMatch(EditOrigins::replacesGuest);
+        return isReplaced
+                ? EditOrigins.PROXMOX
+                : EditOrigins.of(List.of(new Change(head, List.of(file))));
     }
 
     /** The sources that the change put in place of others, and that have no data of their own. */

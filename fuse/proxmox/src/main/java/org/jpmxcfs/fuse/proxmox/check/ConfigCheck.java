@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.check;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,29 +98,39 @@ public final class ConfigCheck {
     }
 
     /**
-     * The faults around some files that exist now, and that changes of these files would leave.
+     * Faults that an undo would leave.
      *
      * @param check has the present versions of the files that matter to them
      */
     public record Lasting(List<ConfigFault> faults, IncrementalCheck check) {}
 
-    /** Finds the lasting faults; like {@link #addedBy}, it reads only what can matter. */
-    public static Lasting lastingDespite(SharedFiles tree, Map<String, Optional<byte[]>> changes)
+    /**
+     * The present faults, other than hints, that planned versions of some files would leave, and
+     * that earlier versions would not. It reads only the files that can matter to them.
+     */
+    public static Lasting lastingDespite(
+            SharedFiles tree,
+            Map<String, Optional<byte[]>> planned,
+            Map<String, Optional<byte[]>> earlier)
             throws IOException {
-        Map<String, Optional<byte[]>> checked = new HashMap<>(changes);
+        Map<String, Optional<byte[]>> checked = new HashMap<>(planned);
         checked.keySet().removeIf(TreePaths::isSecret);
         IncrementalCheck now = PartialTree.load(tree, checked);
-        IncrementalCheck changed = new IncrementalCheck(now);
-        checked.forEach(changed::update);
-        Set<String> later =
-                changed.faults().stream().map(ConfigFault::identity).collect(Collectors.toSet());
-        return new Lasting(
-                now.faults().stream()
-                        .filter(fault -> later.contains(fault.identity()))
-                        .filter(fault -> fault.code() != FindingCode.GUESTS_OF_OTHER_NODE)
-                        .filter(fault -> checked.keySet().stream().anyMatch(fault.dependsOn()))
-                        .toList(),
-                now);
+        List<ConfigFault> faults = new ArrayList<>(now.faults());
+        faults.removeIf(fault -> fault.finding().hint());
+        if (!faults.isEmpty()) {
+            IncrementalCheck changed = new IncrementalCheck(now);
+            checked.forEach(changed::update);
+            Set<String> left = identities(changed);
+            earlier.forEach(changed::update);
+            Set<String> older = identities(changed);
+            faults.removeIf(it -> !left.contains(it.identity()) || older.contains(it.identity()));
+        }
+        return new Lasting(faults, now);
+    }
+
+    private static Set<String> identities(IncrementalCheck check) {
+        return check.faults().stream().map(ConfigFault::identity).collect(Collectors.toSet());
     }
 
     /** The faults that one whole tree has on any node, and an earlier one has not. */
