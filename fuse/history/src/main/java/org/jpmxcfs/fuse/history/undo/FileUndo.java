@@ -232,18 +232,17 @@ record FileUndo(
         }
     }
 
-    /** Whether an edit has moved the file of a guest to where it still is, and does not run. */
+    /** Whether the file of a guest is still where a change has moved it, and can simply return. */
     static boolean movesBack(
             ChangeHead head, ChangedFile file, Draft draft, RestorationTarget target) {
-        return head.isEdit()
-                && draft.guest(GuestPath.parse(file.path()).id())
-                        .filter(guest -> guest.toString().equals(file.path()))
-                        .filter(guest -> !target.mayRun(guest))
-                        .isPresent();
+        return draft.guest(GuestPath.parse(file.path()).id())
+                .filter(guest -> guest.toString().equals(file.path()))
+                .filter(guest -> target.mayMoveBack(guest, EditOrigins.originOf(head)))
+                .isPresent();
     }
 
     private void moveBack(GuestPath guest, GuestPath former) throws IOException {
-        if (context.target().api().filter(api -> api.lacksNode(former.node())).isPresent()) {
+        if (context.target().lacksNode(former.node())) {
             draft.addFinding(
                     "%s: %s is no node of the cluster"
                             .formatted(ObjectFile.keyOf(guest), former.node()));

@@ -214,6 +214,17 @@ class HandEditTest {
     }
 
     @Test
+    void shouldTakeAMoveWithoutAnAuthorForAnEditOnlyIfItWentToNoNode() throws IOException {
+        answer(STOPPED);
+        bench.files().makeDirectoriesAbove(MISSPELT);
+        bench.undo(bench.withoutAuthor(files -> files.move(VM, MISSPELT)));
+        assertEquals(ORIGINAL, bench.text(VM));
+
+        long moved = bench.withoutAuthor(files -> files.move(VM, ON_B));
+        assertContains("it is unknown whether Proxmox made it", bench.refusal(moved));
+    }
+
+    @Test
     void shouldNotMoveTheFileOfAGuestThatRunsOnItsNewNode() throws IOException {
         long moved = bench.byHand(files -> files.move(VM, ON_B));
 

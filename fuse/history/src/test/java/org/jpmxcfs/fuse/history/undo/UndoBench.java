@@ -94,6 +94,11 @@ final class UndoBench implements AutoCloseable {
         return node.lastIndex();
     }
 
+    long withoutAuthor(Work work) throws IOException {
+        work.on(node.filesBy(Author.UNKNOWN));
+        return node.lastIndex();
+    }
+
     /** What a program other than Proxmox does. */
     long byHand(Work work) throws IOException {
         work.on(node.filesBy(new Author(0, 0, ++pid, "sed")));

@@ -20,7 +20,6 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.files.TrialPaths;
 import org.jpmxcfs.fuse.history.change.Change;
-import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.reversal.ConflictException;
@@ -367,10 +366,8 @@ final class ActionPlanner {
             notes.addAll(reversal.notes());
             boolean movesBack =
                     !guest.equals(past)
-                            && origins.isEdit(
-                                    ObjectFile.keyOf(guest).withSection(GuestLife.LOCATION))
-                            && !target.mayRun(guest)
-                            && target.api().filter(api -> api.lacksNode(past.node())).isEmpty();
+                            && target.mayMoveBack(guest, origins.ofLocation())
+                            && !target.lacksNode(past.node());
             if (present.isPresent()
                     && (movesBack || !Versions.isSame(reversal.content(), present))) {
                 RestorationTarget.requireUnlocked(guest, present.get());

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.undo.reversal.EditOrigins;
 import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
@@ -29,8 +30,25 @@ public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
         return volume -> api.filter(known -> known.isDestroyed(guest.node(), volume)).isPresent();
     }
 
+    /**
+     * Whether the file of a guest can simply return from where it was moved. Proxmox migrates no
+     * guest to a directory that is no node, so an unknown program that did was another one.
+     */
+    public boolean mayMoveBack(GuestPath guest, ChangeOrigin mover) {
+        return switch (mover) {
+            case OTHER -> !mayRun(guest);
+            case UNKNOWN -> lacksNode(guest.node());
+            case PROXMOX -> false;
+        };
+    }
+
+    /** Whether the cluster is known to have no node of this name. */
+    public boolean lacksNode(String node) {
+        return api.filter(it -> it.lacksNode(node)).isPresent();
+    }
+
     /** Whether a guest may run on the node of its file. A directory that is no node runs none. */
-    public boolean mayRun(GuestPath guest) {
+    boolean mayRun(GuestPath guest) {
         return api.filter(it -> !it.lacksNode(guest.node()) && it.isRunning(guest).orElse(true))
                 .isPresent();
     }

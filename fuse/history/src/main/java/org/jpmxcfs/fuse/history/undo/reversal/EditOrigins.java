@@ -12,6 +12,7 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 
@@ -56,7 +57,8 @@ public record EditOrigins(
         return change.objects().stream().anyMatch(object -> object.has(Event.Restored.class));
     }
 
-    private static ChangeOrigin originOf(ChangeHead change) {
+    /** The origin of a change, where an undo counts as an edit, and a gap as unknown. */
+    public static ChangeOrigin originOf(ChangeHead change) {
         if (change.isEdit()) {
             return ChangeOrigin.OTHER;
         }
@@ -77,11 +79,11 @@ public record EditOrigins(
                                 it ->
                                         Stream.concat(
                                                 Stream.of(it.name()), GuestSettings.namesIn(it)))
-                : Stream.of(partOf(change.key()));
+                : Stream.of(partOf(change.key().section()));
     }
 
-    private static String partOf(ObjectKey section) {
-        return "[" + section.section() + "]";
+    private static String partOf(String section) {
+        return "[" + section + "]";
     }
 
     /** The lock of a backup does not count. An undo may have used the API. */
@@ -106,12 +108,16 @@ public record EditOrigins(
         return parts.getOrDefault(setting, others) == ChangeOrigin.OTHER;
     }
 
-    /** Whether a section, such as a snapshot or the guest's location, was only edited. */
-    public boolean isEdit(ObjectKey section) {
-        return isEdit(partOf(section));
+    boolean isEdit(ObjectKey section) {
+        return isEdit(partOf(section.section()));
+    }
+
+    /** Who has moved the file between the directories of nodes. */
+    public ChangeOrigin ofLocation() {
+        return parts.getOrDefault(partOf(GuestLife.LOCATION), others);
     }
 
     boolean isUnknown(ObjectKey section) {
-        return parts.getOrDefault(partOf(section), others) == ChangeOrigin.UNKNOWN;
+        return parts.getOrDefault(partOf(section.section()), others) == ChangeOrigin.UNKNOWN;
     }
 }
