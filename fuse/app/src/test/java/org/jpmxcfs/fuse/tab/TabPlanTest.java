@@ -198,6 +198,22 @@ class TabPlanTest {
         assertEquals(2, roundTrips.get());
     }
 
+    @Test
+    void shouldRevokeAGrantWithoutThePrivilegeThatProxmoxDroppedAtItsSave() throws IOException {
+        history.save("a@pve", "user.cfg", BOB + "role:Old:VM.Audit,VM.Monitor:\n");
+        String saved = BOB + "role:Old:VM.Audit:\n";
+        long change = history.save("a@pve", "user.cfg", saved + "acl:1:/:bob@pve:NoAccess:\n");
+
+        TabPlan plan = history.tab().plan(AUDITOR, change);
+        history.save("a@pve", "user.cfg", saved);
+
+        assertEquals(
+                "set /access/acl delete=1 path=/ roles=NoAccess users=bob@pve",
+                text(plan.steps().stream().map(TabPlan.Step::call).toList()));
+        assertEquals(1, plan.objects().size());
+        assertTrue(history.tab().plan(AUDITOR, change).undone());
+    }
+
     private static String rules(String names) {
         return "[RULES]\n" + names.replaceAll("(\\w) ?", "IN DROP # $1\n");
     }
