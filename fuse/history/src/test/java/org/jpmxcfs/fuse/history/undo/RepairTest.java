@@ -96,6 +96,22 @@ class RepairTest {
     }
 
     @Test
+    void shouldNotShowTheBlankFilesThatCameWithTheDeletionOfAUser() throws IOException {
+        save(USERS, BEN + EVE);
+        long deleted =
+                bench.task(
+                        "anna@pve",
+                        "user",
+                        files -> {
+                            files.replace("priv/shadow.cfg", new byte[0]);
+                            files.replace("priv/tfa.cfg", Names.toBytes("{\"users\":{}}"));
+                            files.replace(USERS, Names.toBytes(lines(EVE)));
+                        });
+
+        assertEquals(List.of("user ben@pve: comes back"), bench.preview(deleted));
+    }
+
+    @Test
     void shouldNotBringBackAPermissionThatAnEditorHasRemoved() throws IOException {
         save(USERS, BEN + TOKEN + GRANT);
         long removed = save(USERS, BEN + GRANT);
