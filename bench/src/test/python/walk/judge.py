@@ -22,7 +22,7 @@ DERIVED = (ERROR, WARNING, PRIVILEGES)  # the beginnings of facts that follow fr
 class Verdict(enum.Enum):
     RIGHT = "right"
     NOTHING = "nothing to do"  # and that is so
-    DATA = "refused, data"  # snapshots, moves, sizes: the manual refuses them
+    DATA = "refused, data"  # snapshots, moves, sizes, and secrets in a selection: the manual refuses them
     CONFLICT = "refused, conflict"  # a later step needs the change
     REUSED = "refused, reused"  # a name means another object now
     NO_EFFECT = "refused, no effect"  # nothing of it is left
@@ -74,6 +74,8 @@ class Judge:
         if attempt.has_failed and attempt.way == SELECTION and len(attempt.changes) > 1:
             return Verdict.STUCK, ["it gave up all changes for one"]
         if attempt.has_failed and self.history[attempt.step].kind in OF_DATA:
+            return Verdict.DATA, []
+        if attempt.has_failed and attempt.way == SELECTION and "because of a secret" in attempt.output:
             return Verdict.DATA, []
         harm = self.harm(attempt)
         if harm:
