@@ -45,7 +45,7 @@ def play(cluster: Cluster, clients: Clients, seed: int, undo_count: int, report:
         )
         if verdict != Verdict.RIGHT or reasons:
             print(*("    " + line for line in reasons + attempt.output.splitlines()), sep="\n")
-        if verdict in FAULTS:
+        if verdict in (*FAULTS, Verdict.POSSIBLE):
             print_details(history, attempt)
         if verdict in (Verdict.WRONG, Verdict.HALF):
             return

@@ -71,7 +71,7 @@ class Dump:
             self.add_guest(guest)
         self.add_cluster()
         self.add_access()
-        self.add_names(*(WARNING + re.sub(r"line \d+", "line", it.strip()) for it in api.warnings))
+        self.add_names(*(WARNING + re.sub(r"line \d+", "line", " ".join(it.split())) for it in api.warnings))
         self.facts.update(("secret of " + owner, makers.get(secret, secret)) for owner, secret in secrets())
         self.add_hidden_files()
 
@@ -108,6 +108,7 @@ class Dump:
         for path in self.add_each("/access/domains", "realm"):
             self.add_one(path)
         self.add_each("/access/users", "userid", full=1)
+        self.facts.pop("/access/users/root@pam/expire", None)  # any save of an empty file adds it
         self.add("/access/acl", self.get("/access/acl"))
         for role in (it for it in self.get("/access/roles") if not it.get("special")):
             self.add("/access/roles/" + role["roleid"], role)

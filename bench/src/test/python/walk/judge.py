@@ -6,6 +6,7 @@ Where a later edit by hand leaves the replay undecided, each fact is judged by t
 """
 
 import enum
+import os
 import re
 
 from api import FW, id_of
@@ -46,9 +47,14 @@ def mentions(path: str, facts: Facts) -> int:
         name = f"mapping={name}" if collection == "usb" else f"dirid={name}"
     elif collection == "token":
         name = f"{id_of(owner)}!{name}"
-    word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
+    word = re.compile(rf"(?<![\w.]){re.escape(name)}(?!\w)")
     others = (f"{key} {value}" for key, value in facts.items() if key.startswith(scope) and not is_below(key, path))
     return sum(len(word.findall(text)) for text in others if not text.startswith(("~", *DERIVED)))
+
+
+def is_true_size(option: str, volume: str) -> bool:
+    size = re.fullmatch(r"size=(\d+)([MG])", option)
+    return bool(size and f" {int(size[1]) << dict(M=20, G=30)[size[2]]}]" in volume)
 
 
 def is_below(key: str, path: str) -> bool:
@@ -60,12 +66,15 @@ class Judge:
 
     def __init__(self, history: History) -> None:
         self.cluster, self.history, self.replay = history.cluster, history.steps, history.replay
-        self.is_forced = False  # whether an undo has overridden a conflict, so that no replay leads here
+        self.has_strayed = False  # whether no replay leads to the present state, as after a forced undo
         # What right undos have left is not held against later ones.
         self.excused_steps: set[int] = set()
         self.excused_facts: set[str] = set()
 
     def judge(self, attempt: Attempt) -> tuple[Verdict, list[str]]:
+        if attempt.has_failed and attempt.way == ADVICE and self.is_for_damaged_guest(attempt):
+            self.has_strayed |= attempt.after != attempt.before
+            return Verdict.CONFLICT, []
         if attempt.has_failed and attempt.after != attempt.before:
             files = changed_files(attempt.before, attempt.after)
             return Verdict.HALF, ["it failed, and changed " + ", ".join(sorted(files))]
@@ -81,9 +90,20 @@ class Judge:
         if harm:
             return Verdict.HARMFUL, harm
         verdict, reasons = self.judge_by_replay(attempt)
+        if verdict == Verdict.WRONG and attempt.way == ADVICE and "--setting" in attempt.output:
+            # No replay has only a part of a step.
+            self.has_strayed = True
+            return self.judge_by_steps(attempt._replace(undone=attempt.undone_before | {attempt.step}, is_forced=True))
         if verdict == Verdict.POSSIBLE and not attempt.has_advice and self.is_promised(attempt):
             return Verdict.STUCK, reasons
         return verdict, reasons
+
+    def is_for_damaged_guest(self, attempt: Attempt) -> bool:
+        """Whether the advice is Proxmox's command, and a standing edit by hand may be why that fails."""
+        done = self.history[attempt.step]
+        edits = (it for i, it in enumerate(self.history) if it.actor == Actor.HAND and i not in attempt.undone)
+        names = {os.path.basename(path) for path in done.files()} | {"storage.cfg"}
+        return done.kind in OF_DATA and any(os.path.basename(path) in names for it in edits for path in it.files())
 
     def harm(self, attempt: Attempt) -> list[str]:
         done, facts = self.history[attempt.step], self.cluster.facts
@@ -113,8 +133,8 @@ class Judge:
         conflicts = [
             f"without it, step {i + 1} fails: {why}" for i, why in rejected.items() if i not in self.excused_steps
         ]
-        self.is_forced |= attempt.is_forced and bool(conflicts)
-        if not is_decided or self.is_forced:
+        self.has_strayed |= attempt.is_forced and bool(conflicts)
+        if not is_decided or self.has_strayed:
             return self.judge_by_steps(attempt)
         if attempt.has_failed:
             return (
@@ -178,6 +198,9 @@ class Judge:
         reused = self.reused_names(attempt, expected)
         if missed and reused:
             return Verdict.REUSED, reused
+        used = [it.step.begins for it in self.steps(attempt) if it.step.begins and mentions(it.step.begins, expected)]
+        if missed and used:
+            return Verdict.CONFLICT, [f"the replay leaves a dangling reference to {path}" for path in used]
         reasons = [f"{key}: is {present.get(key)}, could be {expected.get(key)}" for key in missed]
         return Verdict.POSSIBLE if missed else Verdict.NO_EFFECT, reasons
 
@@ -202,7 +225,7 @@ class Judge:
         if kept:
             kept -= self.touched(self.steps(attempt))
         for guest in self.restored(attempt):
-            kept |= {key for key in differing(replayed, present) if guest in key and "/firewall" not in key}
+            kept |= {key for key in differing(replayed, present) if guest in key}
         return {key: value for key, value in replayed.items() if key not in kept} | {
             key: present[key] for key in kept & present.keys()
         }
@@ -219,6 +242,11 @@ class Judge:
                 return True
             if key.startswith((ERROR, WARNING)) and key not in result:
                 return True  # Proxmox drops what it cannot read, with any save
+            orphan = re.match(ERROR + r".*/(\d+): only its disk", key)
+            if orphan and "delsnapshot" in attempt.output and f"{MARKS}/{orphan[1]}.runs" in attempt.after.running:
+                return True  # the stand-in for QEMU deletes no snapshot
+            if key.endswith("/size") and is_true_size(result.get(key, ""), result.get(key.removesuffix("size"), "")):
+                return present.get(key) != result[key]  # any request for a disk corrects its size
             active = re.match(r"~.*?/(\d+)/active", key)
             if active and f"{MARKS}/{active[1]}.runs" not in attempt.after.running:
                 return True  # its next start applies what is pending
@@ -250,6 +278,8 @@ class Judge:
 
     def reused_names(self, attempt: Attempt, result: Facts) -> list[str]:
         """A replay goes by names, so it cannot see that the result alters or names a successor."""
+        if attempt.undone_before - attempt.undone:
+            return []  # it has done steps again, which may be those of the successor
         present = self.cluster.facts(attempt.before)
         return [
             path + " is another object now"

@@ -89,6 +89,8 @@ class Tab:
             if list(map(settings_of, rules)) != list(map(settings_of, call["rules"])):
                 raise Rejected("the rules of this firewall are not those of the plan")
             values.update({"digest": rules[0]["digest"]} if rules else {})
+        if call.get("readsDigest"):
+            values["digest"] = self.api.get(route)["digest"]
         self.api.call(method, route, values)
 
 
