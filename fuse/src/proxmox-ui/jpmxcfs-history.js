@@ -44,7 +44,7 @@
   const EMPHASES = {
     grant: ["unlock", "Rights were granted"],
     removal: ["minus-circle", "Something was removed or revoked"],
-    secret: ["key", "A password, key or other secret has changed"],
+    secret: ["key", "It involves a password, key or other secret"],
   };
 
   // By kind: the icon in Proxmox's menus, and the datacenter's page with such objects.

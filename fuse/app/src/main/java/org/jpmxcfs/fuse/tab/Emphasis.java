@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
@@ -70,7 +71,11 @@ enum Emphasis {
     }
 
     private static boolean isSecret(ObjectKind kind, SettingChange setting) {
-        return KnownSettings.of(kind, setting.name()).hasSecret()
+        // A proxy may have no password, and an unknown option has a mask without being a secret.
+        boolean hasMask =
+                Stream.concat(setting.before().stream(), setting.after().stream())
+                        .anyMatch(value -> value.contains(SecretSettings.MASK));
+        return (hasMask && KnownSettings.of(kind, setting.name()).hasSecret())
                 || (kind.isGuest() && setting.name().equals("sshkeys"));
     }
 }

@@ -80,6 +80,7 @@ class TabReadingTest {
                     user.cfg $ role:R:VM.Audit: $ role:R:VM.Audit,Sys.Modify: $ Role R: Privilege added: Sys.Modify $ grant
                     user.cfg $ '' $ acl:1:/:@ops:Administrator: $ Permission on /: Role Administrator granted to group ops $ grant
                     user.cfg $ acl:1:/vms:b@pve:NoAccess: $ '' $ Permission on /vms: Role NoAccess revoked from b@pve $ removal
+                    datacenter.cfg $ http_proxy: http://a $ http_proxy: http://b $ Datacenter Options: HTTP proxy: http://a -> http://b $ ''
                     priv/shadow.cfg $ b:x: $ b:y: $ User b@pve: Password changed $ secret
                     """)
     void shouldUseTheWordsOfProxmoxAndMarkWhatMatters(
