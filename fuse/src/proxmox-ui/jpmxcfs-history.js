@@ -1112,7 +1112,7 @@
       follow,
       select,
       toggleFilters,
-      loadOlder: () => older && !isLoading && load(older),
+      loadOlder: () => !grid.down("#older").disabled && load(older),
       undo: () => previewUndo(selection.row, selection.unmet, path, reload, showChange).catch(report),
       save: () => save().catch(report),
       blame: () => showBlame(path, newestSource, grid.getStore().getRange(), showChange).catch(report),

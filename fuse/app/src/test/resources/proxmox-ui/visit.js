@@ -213,5 +213,11 @@
     grid.type("user", "bob");
     grid.press("filter");
   });
+  await step("a list with older rows", [page(7, hidden)], () => grid.press("reload"));
+  await step("they are loaded once, also during a refresh", [page(7, hidden), page(0, left)], () => {
+    tick();
+    grid.el.dom.dispatchEvent(new Event("scroll"));
+    grid.el.dom.dispatchEvent(new Event("scroll"));
+  });
   log(`images: ${document.images.length}`);
 })();
