@@ -87,6 +87,8 @@ class Administrator:
 
     def choose(self) -> tuple[str, Step]:
         """The next step, with its kind and verb."""
+        if self.random.random() < 0.12:
+            return self.of_kind("mistake")
         return self.of_kind(
             self.pick(self.crowd) if self.crowd else self.random.choices(list(KINDS), list(KINDS.values()))[0]
         )
@@ -151,6 +153,19 @@ class Administrator:
             return put(path, delete=name, **more)
         require(str(present).strip() != value, "a repeated value leaves no trace")
         return put(path, **{name: value}, **more)
+
+    def mistake(self) -> Action:
+        """Removes or edits an object that the first state uses."""
+        removed = self.pick(
+            [FW + "/ipset/set1", FW + "/aliases/a1", "/access/users/u1@pve/token/t1", "/access/roles/R1"]
+        )
+        if self.random.random() < 0.5:
+            return "delete", delete(removed, **({"force": 1} if "ipset" in removed else {}))._replace(ends=removed)
+        path, values = self.pick(
+            [("/storage/" + name, {"prune-backups": f"keep-last={self.fresh()}"}) for name in ("nas", "fast")]
+            + [(SDN + "/zones/z1", dict(mtu=1000 + self.fresh())), (FW + "/aliases/a1", dict(cidr="192.0.2.99"))]
+        )
+        return "change", put(path, **values)._replace(uses=path)
 
     def vm_setting(self) -> Action:
         return "change", self.setting(

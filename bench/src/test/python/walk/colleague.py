@@ -71,7 +71,8 @@ class Colleague:
             guest = re.fullmatch(r"nodes/\w+/(qemu|lxc)\S*/(\d+)\.conf", path)
             firewall = re.fullmatch(r"firewall/(\d+)\.fw", path)
             if guest:
-                saves.append(put(f"{NODE}/{guest[1]}/{guest[2]}/config", cpuunits=100 + number))
+                setting = "migrate_speed" if guest[1] == "qemu" else "cpuunits"
+                saves.append(put(f"{NODE}/{guest[1]}/{guest[2]}/config", **{setting: 100 + number}))
             elif firewall:
                 vm = f"{NODE}/qemu/{firewall[1]}"
                 saves.append(needing(vm + "/config", put(vm + "/firewall/options", **level)))

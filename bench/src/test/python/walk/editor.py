@@ -67,6 +67,10 @@ def content_or_nothing(path: str) -> bytes:
     return content(path) if os.path.exists(path) else b""
 
 
+def headings(text: bytes) -> list[bytes]:
+    return re.findall(rb"(?m)^\[.*", text)
+
+
 def run(command: str, path: str, standard_input: bytes = b"") -> None:
     subprocess.run(["sh", "-c", command], env={**os.environ, "F": path}, input=standard_input, check=True)
 
@@ -94,6 +98,8 @@ def patch(path: str, command: str, standard_input: bytes = b"") -> Step:
             versions.extend((present, content(file)))
         elif versions[0] and not os.path.exists(file):
             raise Undecided("its file does not exist")
+        elif GUEST.fullmatch(path) and headings(present) != headings(versions[0]):
+            raise Undecided("its sections are not the same")  # their lines are alike, and would mislead the merge
         else:
             run('cat > "$F"', file, versions[1] if present == versions[0] else merged(present, *versions))
 

@@ -175,7 +175,8 @@ class Judge:
                 expected.update({key: facts(done.before)[key]} if key in facts(done.before) else {})
         wrong = {key for key in self.faults(attempt, expected) - uncertain if not key.startswith((*DERIVED, "~"))}
         if attempt.has_failed:
-            return (Verdict.POSSIBLE if wrong and not uncertain and not attempt.has_advice else Verdict.CONFLICT), []
+            is_stuck = wrong and not uncertain and not attempt.has_advice and self.is_promised(attempt)
+            return Verdict.STUCK if is_stuck else Verdict.CONFLICT, []
         if attempt.is_forced:
             wrong &= own  # Proxmox hides what refers to an object that is gone
         else:
@@ -198,7 +199,10 @@ class Judge:
         reused = self.reused_names(attempt, expected)
         if missed and reused:
             return Verdict.REUSED, reused
-        used = [it.step.begins for it in self.steps(attempt) if it.step.begins and mentions(it.step.begins, expected)]
+        named = {path for it in self.history for path in (it.step.begins, it.step.ends) if path not in ("", *expected)}
+        used = sorted(
+            path for path in named if mentions(path, expected) > (path not in present) * mentions(path, present)
+        )
         if missed and used:
             return Verdict.CONFLICT, [f"the replay leaves a dangling reference to {path}" for path in used]
         reasons = [f"{key}: is {present.get(key)}, could be {expected.get(key)}" for key in missed]
@@ -233,7 +237,7 @@ class Judge:
     def faults(self, attempt: Attempt, expected: Facts, is_exact: bool = True) -> set[str]:
         """The facts of the result that are not as expected, without those that the manual allows."""
         present, result = self.cluster.facts(attempt.before), self.cluster.facts(attempt.after)
-        has_note = "Note" in attempt.output
+        done, has_note = self.history[attempt.step], "Note" in attempt.output
         is_last = is_exact and attempt.step == len(self.history) - 1
         overwritten = [done.step.overwrites for done in self.steps(attempt) if done.step.overwrites]
 
@@ -242,6 +246,8 @@ class Judge:
                 return True
             if key.startswith((ERROR, WARNING)) and key not in result:
                 return True  # Proxmox drops what it cannot read, with any save
+            if key.startswith(WARNING) and done.actor == Actor.HAND and key in self.cluster.facts(done.before):
+                return True  # the file is as it was; only in the replay has a later save dropped the line
             orphan = re.match(ERROR + r".*/(\d+): only its disk", key)
             if orphan and "delsnapshot" in attempt.output and f"{MARKS}/{orphan[1]}.runs" in attempt.after.running:
                 return True  # the stand-in for QEMU deletes no snapshot

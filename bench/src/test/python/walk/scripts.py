@@ -15,7 +15,7 @@ Script = list[tuple[str, Step]]  # with the kinds and verbs
 
 
 def choose_script(administrator: Administrator) -> Script:
-    return administrator.pick([offboarding, replacement, rollout, medley, medley])(administrator)
+    return administrator.pick([offboarding, replacement, rollout, rollout, medley, medley])(administrator)
 
 
 def offboarding(administrator: Administrator) -> Script:

@@ -20,9 +20,16 @@ class Step(NamedTuple):
     damages: bool = False  # whether it loses much of a file
 
 
+def send(api: Api, method: str, path: str, values: dict[str, Json]) -> None:
+    """Proxmox would fail halfway to edit a container that lacks a required setting."""
+    if re.search(r"/lxc/\d+/config", path):
+        require({"arch", "ostype", "rootfs"} <= api.get(path).keys(), "the container is damaged")
+    api.call(method, path, values)
+
+
 def call(method: str, path: str, /, **values: Json) -> Step:
     text = " ".join([method, path, *(f"{name}={value}" for name, value in values.items())])
-    return Step(text, lambda api: api.call(method, path, values))
+    return Step(text, lambda api: send(api, method, path, values))
 
 
 def post(path: str, /, **values: Json) -> Step:
@@ -47,7 +54,7 @@ def edit(path: str, setting: str, text: str, change: Callable[[Json], str], **mo
 
     def do(api: Api) -> None:
         value = change(api.get(path).get(setting))
-        api.call("PUT", path, {**more, **({setting: value} if value or setting == "groups" else {"delete": setting})})
+        send(api, "PUT", path, {**more, **({setting: value} if value or setting == "groups" else {"delete": setting})})
 
     return Step(f"PUT {path} {setting}: {text}", do)
 
