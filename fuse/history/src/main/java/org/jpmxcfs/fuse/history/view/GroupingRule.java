@@ -81,7 +81,11 @@ enum GroupingRule {
     /** An editor renames the file, and then creates it again. */
     REWRITE(
             true,
-            facts -> facts.mayBeSameAction() && facts.isSoon() && facts.has(Contact.MOVED_AWAY)),
+            facts ->
+                    facts.mayBeSameAction()
+                            && facts.isSoon()
+                            && facts.has(Contact.MOVED_AWAY)
+                            && !facts.mixesProxmoxAndOthers()),
 
     /** A shell empties a file in one process, and fills it in another. */
     SAME_SAVE(true, facts -> facts.isSameManualEdit() && facts.has(Contact.SAME_FILE)),
@@ -160,6 +164,12 @@ enum GroupingRule {
             return (first.apiUser().isEmpty() || first.apiUser().equals(next.apiUser()))
                     && (!first.isKnown() || first.person() == next.person())
                     && (!hasTask() || isSameRequest());
+        }
+
+        boolean mixesProxmoxAndOthers() {
+            return first.isKnown()
+                    && next.isKnown()
+                    && Programs.isAnyOfProxmox(first) != Programs.isAnyOfProxmox(next);
         }
 
         boolean mayBeTask() {

@@ -45,6 +45,7 @@ class GroupingRuleTest {
         "bash/1/1000//, bash/1/1000//, true, 6, SAME_FILE, TOO_LONG",
         "vim/1/1000//, vim/1/1000//, true, 1, MOVED_AWAY, REWRITE",
         "vim/1/1000//, vim/1/1000//, true, 3, MOVED_AWAY, UNRELATED",
+        "mv/1/1000//, pvesh/2/1000//, true, 1, MOVED_AWAY, UNRELATED",
         "bash/1/1000//, cat/2/1000//, true, 1, SAME_FILE, SAME_SAVE",
         "bash/1/1000//, cat/2/1001//, true, 1, SAME_FILE, UNRELATED",
         "bash/1/1000//, bash/1/1000//, true, 1, , UNRELATED",
