@@ -61,7 +61,8 @@ record FileUndo(
         Optional<GuestPath> to = file.pathAfter().map(GuestPath::parse);
         try {
             if (from.isPresent() && to.isPresent() && from.get().id() == to.get().id()) {
-                planGuest(from.get(), to.get(), before, after);
+                DroppedTypos typos = new DroppedTypos(context.view(), head, file, later);
+                planGuest(from.get(), to.get(), typos.removeFrom(before, draft), after);
             } else if (from.isPresent() || to.isPresent()) {
                 // A file that became a guest, or ceased to be one, is a creation and a deletion.
                 if (file.pathAfter().isPresent()) {

@@ -116,6 +116,22 @@ class HandEditTest {
     }
 
     @Test
+    void shouldNotBringBackTheMistakesThatASaveOfProxmoxHasDropped() throws IOException {
+        bench.save(VM, "cores: 2\nonboot: 1\n");
+        long typos = bench.edit(VM, "cores: 2\nhostpci1: nonsense\nonbot: 1\n");
+        long saved = bench.save(VM, "cores: 4\n");
+        assertEquals(
+                List.of("vm 103 (on a): cores 4 -> 2", "vm 103 (on a): hostpci1 set to nonsense"),
+                bench.preview(saved));
+
+        bench.undo(typos);
+        UndoReport report = bench.carryOut(bench.plan(undo -> undo.of(saved)));
+
+        assertEquals("cores: 2\nonboot: 1\n", bench.text(VM));
+        assertContains("onbot does not come back", report.notes().toString());
+    }
+
+    @Test
     void shouldUndoThatUndo() throws IOException {
         bench.undo(bench.undo(bench.edit(VM, "memory: 512\n")));
 
