@@ -222,7 +222,10 @@ final class Dependence {
         List<Usage> found = new ArrayList<>();
         Set<NameUse> seen = new HashSet<>();
         for (String name : NameUse.namesOf(object)) {
-            List<Usage> usages = context.names().usagesAfter(change.head(), name, takenBack);
+            List<Usage> usages =
+                    new ArrayList<>(context.names().usagesAfter(change.head(), name, takenBack));
+            // An undo only repeats the use that an earlier change began, so it is the last choice.
+            usages.sort(Comparator.comparing(usage -> usage.by().undo().isEmpty()));
             for (int i = usages.size() - 1; i >= 0 && found.size() <= DEPENDENTS_MAX; i--) {
                 Usage usage = usages.get(i);
                 // Permissions and memberships only need their objects to exist.

@@ -221,18 +221,26 @@ final class LaterChanges {
     }
 
     private static boolean touches(ChangedFile file, ObjectKey key, Optional<String> setting) {
-        return file.objects().stream()
-                .filter(
-                        object ->
-                                object.key().equals(key)
-                                        || object.key().equals(key.withSection(ObjectKey.PENDING)))
-                .flatMap(object -> object.settings().stream())
-                .map(SettingChange::name)
-                .anyMatch(
-                        name ->
-                                name.equals(GuestSettings.DELETE)
-                                        || setting.map(name::equals)
-                                                .orElse(!GuestSettings.isState(name)));
+        boolean comesOrGoes =
+                file.objects().stream()
+                        .anyMatch(
+                                it ->
+                                        it.key().equals(key)
+                                                && it.effect() != ObjectChange.Effect.CHANGED);
+        return comesOrGoes
+                || file.objects().stream()
+                        .filter(
+                                object ->
+                                        object.key().equals(key)
+                                                || object.key()
+                                                        .equals(key.withSection(ObjectKey.PENDING)))
+                        .flatMap(object -> object.settings().stream())
+                        .map(SettingChange::name)
+                        .anyMatch(
+                                name ->
+                                        name.equals(GuestSettings.DELETE)
+                                                || setting.map(name::equals)
+                                                        .orElse(!GuestSettings.isState(name)));
     }
 
     /** The settings that differ between two contents; of a guest, those that were chosen. */

@@ -191,6 +191,15 @@ class DependenceTest {
     }
 
     @Test
+    void shouldBlameTheChangeThatRemovedAnObjectWithoutSettings() throws IOException {
+        save(USERS, BEN + "group:ops:ben@pve::");
+        long left = save(USERS, BEN + "group:ops:::");
+        long removed = save(USERS, BEN);
+
+        assertEquals(List.of(removed), numbers(refusal(left).dependents()));
+    }
+
+    @Test
     void shouldTellWhichOfTwoRemovedObjectsAnUndoHasBroughtBack() throws IOException {
         save(USERS, BEN + "group:ops:::~acl:1:/:@ops:Administrator:");
         long revoked = save(USERS, BEN + "group:ops:::");
