@@ -227,13 +227,13 @@ final class Draft {
                         });
         Map<String, Boolean> ways = merged(null, one -> one.direct);
         ways.values().removeIf(isDirect -> !isDirect);
-        // The API would take a guest that returns in the place of a later one for an edit of that.
-        for (long id : merged(null, one -> one.broughtBack).keySet()) {
-            guest(id).ifPresent(guest -> ways.put(guest.toString(), true));
-        }
         RestorationPlan plan =
                 RestorationPlan.of(
-                                wanted, merged(null, one -> one.directories), ways.keySet(), target)
+                                wanted,
+                                merged(null, one -> one.directories),
+                                ways.keySet(),
+                                merged(null, one -> one.broughtBack).keySet(),
+                                target)
                         .returningTo(merged(null, one -> one.earlier));
         for (RestorationPlan.Action action : plan.actions()) {
             if (wanted.containsKey(action.path())) {

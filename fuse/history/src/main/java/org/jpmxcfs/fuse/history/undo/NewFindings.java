@@ -63,6 +63,8 @@ final class NewFindings {
             GuestPath guest = GuestPath.parse(action.path());
             if (guest != null && draft.guest(guest.id()).isEmpty()) {
                 addRemoval(draft, guest, findings);
+            } else if (action.kind() == RestorationPlan.Kind.EXCHANGE) {
+                addRemoval(draft, GuestPath.parse(action.presentPath()), findings);
             } else if (action.kind() == RestorationPlan.Kind.CREATE) {
                 addFirewall(draft, action.path(), findings);
             } else if (guest != null && action.kind() == RestorationPlan.Kind.REPLACE) {

@@ -91,7 +91,12 @@ public final class PlanPreview {
                         + place(GuestPath.parse(action.presentPath()), action)
                         + ")";
         Optional<GuestUpdate> update = GuestUpdate.of(guest, action.present(), action.wanted());
-        if (action.kind() == Kind.MOVE) {
+        if (action.kind() == Kind.EXCHANGE) {
+            String earlier = key + " " + Names.toText(GuestDefinition.of(action.content()).name());
+            items.add(new Item(label, "is removed"));
+            items.add(new Item(earlier.strip() + " (on " + guest.node() + ")", "comes back"));
+            return;
+        } else if (action.kind() == Kind.MOVE) {
             items.add(new Item(label, "moves back to " + guest.node()));
         }
         if (update.isEmpty()) {
@@ -140,7 +145,7 @@ public final class PlanPreview {
                 switch (action.kind()) {
                     case DELETE -> "is removed";
                     case MAKE_DIRECTORY, CREATE -> "comes back";
-                    case REPLACE -> "changes";
+                    case REPLACE, EXCHANGE -> "changes";
                     case MOVE -> "comes back from " + Printable.path(action.presentPath());
                 };
         boolean isShown = action.kind() == Kind.REPLACE && !TreePaths.isSecret(action.path());

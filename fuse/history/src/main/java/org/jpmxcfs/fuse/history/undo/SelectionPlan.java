@@ -44,12 +44,6 @@ public record SelectionPlan(UndoPlan plan, List<Change> undone) {
             return staying.containsKey(change.number())
                     || (change.number() <= last && !finished.contains(change.number()));
         }
-
-        void requireNotStaying(ChangeHead change) throws RefusedException {
-            if (staying.containsKey(change.number())) {
-                throw staying.get(change.number());
-            }
-        }
     }
 
     /** Plans the same selection again, from the present tree. */

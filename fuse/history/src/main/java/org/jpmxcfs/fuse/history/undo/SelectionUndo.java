@@ -26,6 +26,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.TreePaths;
@@ -61,6 +62,7 @@ final class SelectionUndo {
     // What earlier passes have learned.
     private final Map<NewGuest, String> stayingGuests = new HashMap<>(); // with the reason
     private final Map<ObjectKey, ChangeHead> stayingSecrets = new HashMap<>(); // by owner
+    private final Map<Long, RefusedException> stayingChanges; // by number
     private final Set<String> avoidedFindings = new HashSet<>();
 
     // The result of the last pass.
@@ -70,6 +72,7 @@ final class SelectionUndo {
     SelectionUndo(ChangeUndo.Context context, ChangeFilter filter, Retry retry) {
         this.context = context;
         this.retry = retry;
+        this.stayingChanges = new HashMap<>(retry.staying());
         this.filter = filter;
     }
 
@@ -82,9 +85,9 @@ final class SelectionUndo {
         newFindings = new NewFindings(context.past(), changes.stream().map(Change::head).toList());
         Draft present = new Draft(context.target());
         while (true) {
-            int stayingCount = stayingGuests.size() + stayingSecrets.size();
+            int stayingCount = learnedCount();
             Draft draft = pass(present);
-            if (stayingGuests.size() + stayingSecrets.size() > stayingCount) {
+            if (learnedCount() > stayingCount) {
                 continue;
             }
             Draft checked = new Draft(draft);
@@ -97,6 +100,10 @@ final class SelectionUndo {
                         draft, context.options().isForced() ? newFindings.of(draft) : findings);
             }
         }
+    }
+
+    private int learnedCount() {
+        return stayingGuests.size() + stayingSecrets.size() + stayingChanges.size();
     }
 
     private SelectionPlan planOf(Draft draft, List<String> findings) throws IOException {
@@ -225,19 +232,33 @@ final class SelectionUndo {
     /** A guest that has taken the id of a destroyed one goes only if that one comes back. */
     private void keepReplacements(Change staying, RefusedException refused) {
         for (ChangedFile file : staying.files()) {
-            for (NewGuest guest : newGuests.values()) {
-                if (file.isOfGuest()
-                        && file.pathAfter().isEmpty()
-                        && GuestPath.parse(file.path()).id() == guest.life.path().id()
-                        && !newGuests.containsKey(file.guest().orElseThrow().life())
-                        && guest.creation.number() > staying.head().number()) {
-                    stayingGuests.putIfAbsent(
-                            guest,
-                            "%s replaces a guest that cannot come back (%s)"
-                                    .formatted(guest.life.key(), refused.reason()));
-                }
+            if (!file.isOfGuest()
+                    || file.pathAfter().isPresent()
+                    || newGuests.containsKey(file.guest().orElseThrow().life())) {
+                continue;
             }
+            GuestPath destroyed = GuestPath.parse(file.path());
+            String reason =
+                    "it has replaced %s, which cannot come back (%s)"
+                            .formatted(ObjectFile.keyOf(destroyed), refused.reason());
+            changes.stream()
+                    .takeWhile(later -> later.head().number() > staying.head().number())
+                    .filter(
+                            later ->
+                                    later.files().stream()
+                                            .anyMatch(it -> creates(it, destroyed.id())))
+                    .forEach(
+                            later ->
+                                    stayingChanges.putIfAbsent(
+                                            later.head().number(),
+                                            new RefusedException(reason, "")));
         }
+    }
+
+    private static boolean creates(ChangedFile file, long id) {
+        return file.isOfGuest()
+                && file.pathBefore().isEmpty()
+                && GuestPath.parse(file.path()).id() == id;
     }
 
     /** Takes changes back in a draft, except those that bring an avoided finding. */
@@ -283,7 +304,9 @@ final class SelectionUndo {
     private void undoOrSkip(Change change, Draft draft) throws IOException {
         List<NewGuest> guests = newGuestsOf(change);
         try {
-            retry.requireNotStaying(change.head());
+            if (stayingChanges.containsKey(change.head().number())) {
+                throw stayingChanges.get(change.head().number());
+            }
             Draft next = undo(change, guests, draft);
             takenBack.add(change.head().number());
             if (next.differsFrom(draft)

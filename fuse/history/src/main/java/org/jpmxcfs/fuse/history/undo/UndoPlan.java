@@ -139,7 +139,7 @@ public record UndoPlan(
         List<Intent> intents = new ArrayList<>();
         for (Action action : actions) {
             intents.add(new Intent(action.path(), action.present(), action.wanted()));
-            if (action.kind() == RestorationPlan.Kind.MOVE) {
+            if (action.kind().displacesGuest()) {
                 intents.add(new Intent(action.presentPath(), action.present(), Optional.empty()));
             }
         }

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A selection goes on without the change that Proxmox rejects. The script for {@code pvesh} cannot
@@ -114,8 +116,30 @@ class RejectedSelectionTest {
 
         assertEquals(replacement, bench.text(guest(101)));
         assertEquals(List.of(created, destroyed), numbers(report.skipped()));
-        assertContains("replaces a guest that cannot come back", report.skipped().get(0).reason());
+        assertContains("replaced vm 101, which cannot come back", report.skipped().get(0).reason());
         assertEquals(List.of(), report.notes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void shouldBringBackAReplacedGuestAsTheSameOne(String node) throws IOException {
+        long storage =
+                bench.save(
+                        "storage.cfg", bench.text("storage.cfg") + "\nnfs: new\n\tcontent iso\n");
+        long used = bench.save(guest(101), "cores: 2\nide2: new:iso/new.iso,media=cdrom\n");
+        start = bench.edit(guest(101), bench.text(guest(101)).replace("cores", "coers"));
+        bench.task("anna@pve", "qmdestroy 101", files -> files.delete(guest(101)));
+        bench.save(guest(101).replace("/a/", "/" + node + "/"), "name: other\n");
+
+        UndoReport report = bench.undoAllAfter(start);
+
+        assertEquals(
+                List.of("is removed", "comes back"),
+                report.items().stream().map(PlanPreview.Item::what).toList());
+        assertFalse(Files.exists(requests));
+        assertContains("in change " + bench.label(used), bench.refusal(storage));
+        bench.undo(start);
+        assertContains("cores: 2", bench.text(guest(101)));
     }
 
     @Test

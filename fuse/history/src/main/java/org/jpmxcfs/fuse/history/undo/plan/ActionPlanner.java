@@ -78,6 +78,7 @@ final class ActionPlanner {
     private final List<Action> actions = new ArrayList<>();
     private final Set<String> made = new HashSet<>(); // directories that were looked at
     private final Set<String> direct = new HashSet<>(); // guests that need no API
+    private final Set<Long> returning = new HashSet<>(); // guests, after their destruction
     private final Set<String> kept = new TreeSet<>();
     private final List<String> notes = new ArrayList<>();
     private final Set<Long> moved = new TreeSet<>(); // guests that have come here from another node
@@ -143,9 +144,11 @@ final class ActionPlanner {
     RestorationPlan plan(
             SortedMap<String, byte[]> wanted,
             SortedMap<String, Boolean> directories,
-            Set<String> withoutApi)
+            Set<String> withoutApi,
+            Set<Long> broughtBack)
             throws IOException {
         movesGuests = true;
+        returning.addAll(broughtBack);
         direct.addAll(withoutApi);
         addAll(wanted);
         addDirectories(directories);
@@ -169,7 +172,7 @@ final class ActionPlanner {
         }
         dropCopiedUids();
         if (movesGuests) {
-            joinMoves();
+            joinGuests();
         }
         // Deletions first, because a guest can only be restored if it is not configured elsewhere.
         return new RestorationPlan(
@@ -180,8 +183,8 @@ final class ActionPlanner {
                 notes);
     }
 
-    /** A guest that goes on one node and comes on another is renamed, so that it always exists. */
-    private void joinMoves() {
+    /** Makes one action of a guest that goes and one with its id that comes. */
+    private void joinGuests() {
         Map<Long, Action> leaving = new HashMap<>();
         for (Action deletion : deletions) {
             GuestPath guest = GuestPath.parse(deletion.path());
@@ -192,12 +195,15 @@ final class ActionPlanner {
         for (int i = 0; i < actions.size(); i++) {
             Action action = actions.get(i);
             GuestPath guest = GuestPath.parse(action.path());
-            if (guest != null && action.kind() == Kind.CREATE && leaving.containsKey(guest.id())) {
+            Kind joined =
+                    guest != null && returning.contains(guest.id()) ? Kind.EXCHANGE : Kind.MOVE;
+            if (joined == Kind.EXCHANGE && action.kind() == Kind.REPLACE) {
+                actions.set(i, action.inPlaceOf(action, joined));
+            } else if (guest != null
+                    && action.kind() == Kind.CREATE
+                    && leaving.containsKey(guest.id())) {
                 Action source = leaving.get(guest.id());
-                actions.set(
-                        i,
-                        Action.move(
-                                source.path(), source.present(), action.path(), action.content()));
+                actions.set(i, action.inPlaceOf(source, joined));
                 deletions.remove(source);
                 // Its directories are empty only afterwards.
                 List<Action> directories =

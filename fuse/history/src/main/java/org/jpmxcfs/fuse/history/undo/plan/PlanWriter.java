@@ -155,13 +155,8 @@ final class PlanWriter {
         Action action = one.step.action();
         String path = action.path();
         Optional<byte[]> now = read(action);
-        if (action.kind() == Kind.MOVE) {
-            if (now.isPresent()) {
-                byte[] content =
-                        Versions.isSame(now, one.left) ? action.present().orElseThrow() : now.get();
-                writeAlone(Action.move(path, now, action.presentPath(), content), Optional.empty());
-            }
-            return now.isPresent();
+        if (action.kind().displacesGuest()) {
+            return takeBackDisplacement(action, now);
         } else if (action.present().isEmpty() && action.wanted().isEmpty()) { // a directory
             boolean isMade = action.kind() == Kind.MAKE_DIRECTORY;
             if (isMade != (target.files().kind(path) == SharedFiles.Kind.DIRECTORY)) {
@@ -182,6 +177,22 @@ final class PlanWriter {
                         .filter(sent -> !sent.changesOnlyFile())
                         .flatMap(sent -> ApiUpdate.of(path, now, content));
         writeAlone(replacement(path, now, content), update);
+        return true;
+    }
+
+    private boolean takeBackDisplacement(Action action, Optional<byte[]> now) throws IOException {
+        byte[] present = action.present().orElseThrow();
+        Optional<byte[]> atSource = target.files().readIfFile(action.presentPath());
+        if (Versions.isSame(atSource, action.present())) {
+            return false;
+        } else if (now.isEmpty() && atSource.isEmpty()) {
+            writeAlone(replacement(action.presentPath(), now, action.present()), Optional.empty());
+        } else if (Versions.isSame(now, action.wanted())
+                || Versions.isSame(now, action.present())) {
+            writeAlone(action.reversed(now.orElseThrow(), present), Optional.empty());
+        } else {
+            throw new RefusedException("it was changed again", whereToLook(action));
+        }
         return true;
     }
 
@@ -258,16 +269,15 @@ final class PlanWriter {
 
     /** A guest may have been started while the question waited; its file does not show that. */
     private void requireStillStopped(Action action) throws IOException {
-        GuestPath guest = GuestPath.parse(action.path());
+        GuestPath guest = GuestPath.parse(action.presentPath());
         boolean changesSlot = action.guestUpdate().filter(GuestUpdate::changesSlot).isPresent();
-        if (guest != null && (action.kind() == Kind.DELETE || changesSlot)) {
+        if (guest != null
+                && (action.kind() == Kind.DELETE
+                        || action.kind().displacesGuest()
+                        || changesSlot)) {
             target.api().ifPresent(ProxmoxApi::forget);
-            target.requireStopped(guest);
-        } else if (action.kind() == Kind.MOVE) {
-            target.api().ifPresent(ProxmoxApi::forget);
-            GuestPath source = GuestPath.parse(action.presentPath());
-            if (target.mayRun(source)) {
-                target.requireStopped(source);
+            if (action.kind() != Kind.MOVE || target.mayRun(guest)) {
+                target.requireStopped(guest);
             }
         }
     }
@@ -294,6 +304,10 @@ final class PlanWriter {
             case DELETE -> files.delete(action.path());
             case MAKE_DIRECTORY -> files.makeDirectory(action.path());
             case CREATE, REPLACE -> files.replace(action.path(), action.content());
+            case EXCHANGE -> {
+                files.delete(action.presentPath());
+                files.replace(action.path(), action.content());
+            }
             case MOVE -> {
                 if (files.move(action.presentPath(), action.path())
                         && !Versions.isSame(action.present(), action.wanted())) {

@@ -62,7 +62,14 @@ public final class RestorationPlan {
         CREATE,
         REPLACE,
         /** The configuration of a guest goes to the directory of another node. */
-        MOVE;
+        MOVE,
+        /** A guest ends, and an earlier one with its id returns. One write would be an edit. */
+        EXCHANGE;
+
+        /** Whether it takes the place of a guest's file, which may be on another node. */
+        public boolean displacesGuest() {
+            return this == MOVE || this == EXCHANGE;
+        }
 
         /** Its name in JSON. */
         public String word() {
@@ -74,7 +81,7 @@ public final class RestorationPlan {
      * One change of the tree.
      *
      * @param content null for directories and deletions
-     * @param presentPath differs from the path only for a move
+     * @param presentPath differs from the path only for a move or an exchange
      * @param present the content when the plan was made; empty if there was no file
      * @param refusal why it will not be carried out, with the remedy
      */
@@ -89,8 +96,15 @@ public final class RestorationPlan {
             this(kind, path, content, path, present, Optional.empty());
         }
 
-        static Action move(String from, Optional<byte[]> present, String to, byte[] content) {
-            return new Action(Kind.MOVE, to, content, from, present, Optional.empty());
+        /** This move or exchange the other way, from the content that it has left. */
+        Action reversed(byte[] left, byte[] earlier) {
+            return new Action(
+                    kind, presentPath, earlier, path, Optional.of(left), Optional.empty());
+        }
+
+        /** This action in the place of a guest that another one removes or replaces. */
+        Action inPlaceOf(Action source, Kind joined) {
+            return new Action(joined, path, content, source.path, source.present, refusal);
         }
 
         Action refused(String why) {
@@ -206,14 +220,16 @@ public final class RestorationPlan {
      *
      * @param directories for each path, whether a directory is to be there
      * @param direct the paths of the guests that are written without the API
+     * @param returning the ids of the guests that come back after their destruction
      */
     public static RestorationPlan of(
             SortedMap<String, byte[]> files,
             SortedMap<String, Boolean> directories,
             Set<String> direct,
+            Set<Long> returning,
             RestorationTarget target)
             throws IOException {
-        return new ActionPlanner(target, false).plan(files, directories, direct);
+        return new ActionPlanner(target, false).plan(files, directories, direct, returning);
     }
 
     /** Notes contents that files had once. The API need not accept them again. */

@@ -28,7 +28,7 @@ final class StepOrder {
                     target.api()
                             .filter(
                                     api ->
-                                            action.kind() != Kind.MOVE
+                                            !action.kind().displacesGuest()
                                                     && !direct.contains(action.path()))
                             .flatMap(
                                     api ->
@@ -69,7 +69,7 @@ final class StepOrder {
         Action action = step.action();
         boolean isNeeded =
                 (action.kind() == Kind.CREATE && isOfGuest(step))
-                        || action.kind() == Kind.MOVE
+                        || action.kind().displacesGuest()
                         || action.kind() == Kind.MAKE_DIRECTORY;
         return mayNameGuests && isNeeded ? Phase.PREREQUISITE_FILES : Phase.FILES;
     }
