@@ -95,8 +95,8 @@ record ApiRoute(
         String senders = route == null ? "-" : route.senders.get(methodOf(change));
         if (!senders.equals("all") && !senders.equalsIgnoreCase(client.name())) {
             throw new NoRequestException(
-                    "Proxmox's API has no safe request by which an object of the kind %s is %s",
-                    kind, change.effect().verb());
+                    "Proxmox's API has no safe request by which an object of the kind %s is %s"
+                            .formatted(kind, change.effect().verb()));
         }
         return route;
     }
@@ -128,7 +128,8 @@ record ApiRoute(
             boolean isInAddress =
                     name.equals(ConfigObject.TYPE) || route.contains("{" + name + "}");
             if (isInAddress ? method == SET : !takes(kind, setting)) {
-                throw new NoRequestException("no safe request sets %s to its earlier value", name);
+                throw new NoRequestException(
+                        "no safe request sets %s to its earlier value".formatted(name));
             } else if (!isInAddress) {
                 put(kind, setting, parameters);
                 addNeeded(setting, object, parameters);
@@ -199,7 +200,8 @@ record ApiRoute(
             parameters.put(needed.orElseThrow(), value.get());
         } else if (needed.isPresent() && setting.after().isPresent()) {
             throw new NoRequestException(
-                    "Proxmox accepts %s only together with %s", setting.name(), needed.get());
+                    "Proxmox accepts %s only together with %s"
+                            .formatted(setting.name(), needed.get()));
         }
     }
 

@@ -4,7 +4,7 @@ package org.jpmxcfs.fuse.history.undo.reversal;
 public final class NoRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    public NoRequestException(String format, Object... arguments) {
-        super(format.formatted(arguments));
+    public NoRequestException(String reason) {
+        super(reason);
     }
 }

@@ -126,7 +126,7 @@ public final class RequestPlanner {
         } else {
             return file.get();
         }
-        throw new NoRequestException("%s %s", Printable.path(path), fault);
+        throw new NoRequestException("%s %s".formatted(Printable.path(path), fault));
     }
 
     static boolean isPlain(ObjectFile file) {
@@ -197,7 +197,8 @@ public final class RequestPlanner {
                         .sorted(Comparator.comparing(RequestPlanner::phase))
                         .toList();
         if (parts.size() > REQUESTS_MAX) {
-            throw new NoRequestException("it would take more than %d requests", REQUESTS_MAX);
+            throw new NoRequestException(
+                    "it would take more than %d requests".formatted(REQUESTS_MAX));
         }
         List<Step> steps = new ArrayList<>();
         for (ObjectChange part : parts) {
@@ -297,15 +298,16 @@ public final class RequestPlanner {
                 && (kind == ObjectKind.JOB || kind == ObjectKind.POOL)
                 && !part.key().name().matches("(.*/)?[A-Za-z][^/:]*")) {
             throw new NoRequestException(
-                    "Proxmox creates no %s whose id does not begin with a letter", kind.label());
+                    "Proxmox creates no %s whose id does not begin with a letter"
+                            .formatted(kind.label()));
         } else if (!Collections.disjoint(privileges, UserFile.RETIRED_PRIVILEGES)) {
             throw new NoRequestException("a role had a privilege that Proxmox VE has retired");
         } else if (part.effect() == Effect.REMOVED
                 && kind.isInUserFile()
                 && isGranted(part.key(), goal)) {
             throw new NoRequestException(
-                    "with a %s, Proxmox would also remove the permissions that name it",
-                    kind.label());
+                    "with a %s, Proxmox would also remove the permissions that name it"
+                            .formatted(kind.label()));
         }
     }
 
