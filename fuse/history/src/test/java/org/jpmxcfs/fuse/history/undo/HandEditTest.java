@@ -132,6 +132,15 @@ class HandEditTest {
     }
 
     @Test
+    void shouldSayThatTheVolumeOfAnAddedLineStays() throws IOException {
+        long edit = bench.edit(VM, "scsi1: fast:vm-103-disk-2\n" + ORIGINAL);
+
+        assertContains(
+                "fast:vm-103-disk-2 is removed; the volume stays",
+                bench.plan(undo -> undo.of(edit)).notes().toString());
+    }
+
+    @Test
     void shouldUndoThatUndo() throws IOException {
         bench.undo(bench.undo(bench.edit(VM, "memory: 512\n")));
 

@@ -314,6 +314,16 @@ final class GuestDisks {
                                     || isAddedByEdit(disk));
             boolean isBorrowed =
                     !before.names(disk) && volumes.otherGuests().containsKey(disk.volume());
+            if (isAddedByEdit(disk)
+                    && disk.isAttached()
+                    && !before.names(disk)
+                    && !result.names(disk)
+                    && !isBorrowed
+                    && !volumes.isMissing().test(disk.volume())) {
+                notes.add(
+                        "%s: only its line for %s is removed; the volume stays, if it exists"
+                                .formatted(key, disk.volume()));
+            }
             if (isDispensable && !disk.isAttached()) {
                 result = result.with(disk.setting(), Optional.empty());
             } else if (!result.names(disk) && !isBorrowed && !isDispensable) {
