@@ -212,9 +212,7 @@ final class Dependence {
     /** The rules that name an alias mean whatever address it has, so they never lose it. */
     private static boolean mayTakeAway(ObjectKey object, SettingChange setting) {
         return !object.kind().isFirewall()
-                && KnownSettings.find(object.kind(), setting.name())
-                        .map(row -> row.is(Trait.PLACE) || row.is(Trait.AVAILABILITY))
-                        .orElse(true);
+                && KnownSettings.mayAffectUsers(object.kind(), setting.name());
     }
 
     /** The uses that began after the change and still exist, newest first. */
