@@ -13,7 +13,6 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
-import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.SettingWords;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
@@ -95,14 +94,13 @@ public record TabPlan(
             if (action.present().isEmpty() && action.wanted().isEmpty()) {
                 continue; // a directory
             }
-            Optional<byte[]> wanted = withoutRetiredPrivileges(action, change);
             List<RequestPlanner.Step> own;
             try {
                 own =
                         RequestPlanner.forTab(
                                 action.path(),
                                 action.present(),
-                                wanted,
+                                action.wanted(),
                                 plan.files().target().files().readIfFile(FirewallFile.OF_CLUSTER),
                                 guestRoute(action.path(), change, guests));
             } catch (NoRequestException noWay) {
@@ -118,7 +116,7 @@ public record TabPlan(
                 steps.add(Step.of(step));
             }
             for (ObjectChange object :
-                    ObjectFile.changes(action.path(), action.present(), wanted)) {
+                    ObjectFile.changes(action.path(), action.present(), action.wanted())) {
                 if (object.key().isBuiltIn() && object.effect() == Effect.REMOVED) {
                     continue;
                 } else if (!shown.contains(object.key().withSection(""))
@@ -140,31 +138,13 @@ public record TabPlan(
         return new TabPlan(source, edits, steps, commandFor(change), steps.isEmpty(), "");
     }
 
-    /** The wanted content without the privileges that Proxmox has dropped, which it refuses. */
-    private static Optional<byte[]> withoutRetiredPrivileges(Action action, Change change) {
-        Optional<ObjectFile> present = ObjectFile.read(action.path(), action.present());
-        Optional<ObjectFile> wanted = ObjectFile.read(action.path(), action.wanted());
-        for (ObjectChange dropped : droppedPrivileges(change)) {
-            Optional<ConfigObject> role = present.flatMap(file -> file.find(dropped.key()));
-            wanted = wanted.map(file -> role.map(file::with).orElse(file));
-        }
-        return wanted.isPresent() ? wanted.get().content() : action.wanted();
-    }
-
-    private static List<ObjectChange> droppedPrivileges(Change change) {
-        return change.cleanups().stream()
-                .filter(cleanup -> cleanup.missing().isEmpty())
-                .map(CleanedUp::dropped)
-                .toList();
-    }
-
     /** Whether all that a change has touched is as it was before, whatever else came later. */
     static boolean isOutOfEffect(Change change, SharedFiles tree) throws IOException {
         for (ChangedFile file : change.files()) {
             Optional<ObjectFile> present =
                     ObjectFile.read(file.path(), tree.readIfFile(file.path()));
             List<ObjectChange> edits = new ArrayList<>(file.objects());
-            edits.removeAll(droppedPrivileges(change));
+            change.cleanups().forEach(cleanup -> edits.remove(cleanup.dropped()));
             for (ObjectChange edit : edits) {
                 if (present.isEmpty() || !isAsBefore(edit, present.get().find(edit.key()))) {
                     return false;

@@ -302,7 +302,8 @@ public final class RestoreCommand extends PrintingCommand {
             case MOVE ->
                     "move     %s  from %s".formatted(path, Printable.path(action.presentPath()));
             case CREATE -> "create   %s  %d bytes".formatted(path, action.content().length);
-            case REPLACE, EXCHANGE -> "replace  %s  %d -> %d bytes"
+            case REPLACE, EXCHANGE ->
+                    "replace  %s  %d -> %d bytes"
                             .formatted(path, action.sizeNow(), action.content().length);
         };
     }

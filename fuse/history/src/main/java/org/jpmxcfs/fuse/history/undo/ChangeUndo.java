@@ -267,7 +267,7 @@ final class ChangeUndo {
     private FileUndo fileUndo(ChangedFile file, Draft draft, Set<Long> takenBack)
             throws IOException {
         LaterChanges later = new LaterChanges(context.view, context.versions, file, takenBack);
-        return new FileUndo(context, change.head(), file, later, draft);
+        return new FileUndo(context, change, file, later, draft);
     }
 
     /** A sentence for each secret that the later of two drafts has brought back. */

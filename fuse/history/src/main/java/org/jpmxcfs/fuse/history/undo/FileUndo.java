@@ -33,7 +33,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 /** Takes back what a change did to one file, in a draft. A refusal leaves the draft unusable. */
 record FileUndo(
         ChangeUndo.Context context,
-        ChangeHead head,
+        Change change,
         ChangedFile file,
         LaterChanges later,
         Draft draft) {
@@ -57,12 +57,14 @@ record FileUndo(
                             .formatted(Printable.path(file.path())),
                     "edit the file by hand");
         }
+        before =
+                new SideEffects(context.view(), change, file, later)
+                        .appliedTo(before, after, draft);
         Optional<GuestPath> from = file.pathBefore().map(GuestPath::parse);
         Optional<GuestPath> to = file.pathAfter().map(GuestPath::parse);
         try {
             if (from.isPresent() && to.isPresent() && from.get().id() == to.get().id()) {
-                DroppedTypos typos = new DroppedTypos(context.view(), head, file, later);
-                planGuest(from.get(), to.get(), typos.removeFrom(before, draft), after);
+                planGuest(from.get(), to.get(), before, after);
             } else if (from.isPresent() || to.isPresent()) {
                 // A file that became a guest, or ceased to be one, is a creation and a deletion.
                 if (file.pathAfter().isPresent()) {
@@ -154,7 +156,7 @@ record FileUndo(
             throw new RefusedException(
                     UndoTable.OTHER_MEMBERS,
                     "use 'jpmxcfs cluster', or name the file: 'jpmxcfs undo %s %s'"
-                            .formatted(head.label(), path));
+                            .formatted(change.head().label(), path));
         }
         if (path.equals(OwnPortRule.PATH)
                 && !named.equals(Optional.of(path))
@@ -162,7 +164,7 @@ record FileUndo(
             throw new RefusedException(
                     "it opened the port by which the members of the cluster reach each other",
                     "if you are sure, name the file: 'jpmxcfs undo %s %s'"
-                            .formatted(head.label(), path));
+                            .formatted(change.head().label(), path));
         }
         put(path, present, reversal);
     }
@@ -207,10 +209,10 @@ record FileUndo(
         RestorationTarget target = context.target();
         Versions all = new Versions(guest.toString(), before, after, present);
         VolumeHistory volumes =
-                new VolumeHistory(context.view(), context.versions(), head, file, guest);
+                new VolumeHistory(context.view(), context.versions(), change.head(), file, guest);
         EditOrigins origins = volumes.origins();
         Reversal reversal = GuestReversal.of(all, volumes.facts(draft, target), origins);
-        boolean movesBack = !from.equals(to) && movesBack(head, file, draft, target);
+        boolean movesBack = !from.equals(to) && movesBack(change.head(), file, draft, target);
         if (present.isPresent() && (movesBack || !Versions.isSame(present, reversal.content()))) {
             RestorationTarget.requireUnlocked(guest, present.get());
             if (reversal.content().isEmpty()) {
@@ -330,7 +332,10 @@ record FileUndo(
         return since.size() == 1
                 && since.get(0)
                         .undo()
-                        .filter(range -> range.isOfSeveral() && range.contains(head.number()))
+                        .filter(
+                                range ->
+                                        range.isOfSeveral()
+                                                && range.contains(change.head().number()))
                         .isPresent();
     }
 

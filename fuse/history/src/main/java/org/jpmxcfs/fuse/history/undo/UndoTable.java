@@ -67,7 +67,10 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
 
     @Override
     public Verdict cleanedUp(Event.CleanedUp event) {
-        return Verdict.REVERSED;
+        return new Verdict(
+                Treatment.LEFT,
+                "Proxmox has dropped an invalid part of " + object.key(),
+                event.cause().map("'jpmxcfs undo %s' brings it back"::formatted).orElse(""));
     }
 
     /** An edit has no effect outside its file, until a guest is started with that. */

@@ -353,8 +353,6 @@ class DependenceTest {
             delimiter = '|',
             textBlock =
                     """
-                    user.cfg | user:ben@pve:1:0::::::~acl:1:/:ben@pve:Gone: \
-                        | user:ben@pve:1:0::::::~user:eve@pve:1:0:::::: | role Gone
                     ha/groups.cfg | group: pref~\tnodes a:2,gone | '' | node gone
                     storage.cfg | '' | nfs: nas~\tcontent images | storage nas
                     GUEST | cores: 1~vcpus: 2 | cores: 2~vcpus: 2 | vcpus exceeds

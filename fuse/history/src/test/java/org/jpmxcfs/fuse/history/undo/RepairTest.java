@@ -112,6 +112,21 @@ class RepairTest {
     }
 
     @Test
+    void shouldUndoALaterSaveWithoutWhatItHasDropped() throws IOException {
+        save(USERS, BEN + TOKEN + "role:Old:VM.Audit,VM.Monitor:~" + GRANT);
+        long removed = save(USERS, BEN + "role:Old:VM.Audit,VM.Monitor:~" + GRANT);
+        long saved = save(USERS, BEN + EVE + "role:Old:VM.Audit:~");
+
+        assertEquals(List.of("user eve@pve: is removed"), bench.preview(saved));
+        bench.undo(saved);
+        bench.undo(removed);
+
+        assertEquals(
+                sorted(lines(BEN + TOKEN + "role:Old:VM.Audit:~" + GRANT)),
+                sorted(bench.text(USERS)));
+    }
+
+    @Test
     void shouldNotBringBackAPermissionThatAnEditorHasRemoved() throws IOException {
         save(USERS, BEN + TOKEN + GRANT);
         long removed = save(USERS, BEN + GRANT);

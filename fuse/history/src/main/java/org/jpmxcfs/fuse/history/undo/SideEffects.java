@@ -8,10 +8,13 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
+import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
@@ -19,20 +22,52 @@ import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
- * Finds the mistakes by hand that went with a change of a guest, and are no part of it: each save
- * of Proxmox drops the lines that it cannot read.
+ * What a save of Proxmox has dropped because it is invalid. That is no part of the change, and so
+ * does not come back with its undo.
  *
- * <p>A removed line is such a mistake if another program wrote it, and either its name is unknown
- * or the edit that wrote it has been undone.
+ * <p>The view knows these entries of {@code user.cfg}. A removed line of a guest is taken for one
+ * if another program wrote it, and either its name is unknown or that edit has been undone.
  */
-record DroppedTypos(HistoryView view, ChangeHead head, ChangedFile file, LaterChanges later) {
+record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChanges later) {
 
-    /** The version before the change without them. The draft gets a note for each. */
-    Optional<byte[]> removeFrom(Optional<byte[]> before, Draft draft) throws IOException {
+    /** The version before the change, as if these had happened earlier. */
+    Optional<byte[]> appliedTo(Optional<byte[]> before, Optional<byte[]> after, Draft draft)
+            throws IOException {
+        if (change.head().isEdit() || before.isEmpty() || after.isEmpty()) {
+            return before;
+        } else if (file.path().equals(UserFile.PATH)
+                && change.head().madeBy() == ChangeOrigin.PROXMOX) {
+            return withoutCleanups(before, after);
+        }
+        return file.isOfGuest() ? withoutMistakes(before, draft) : before;
+    }
 
-        if (head.isEdit() || file.guest().isEmpty()) {
+    private Optional<byte[]> withoutCleanups(Optional<byte[]> before, Optional<byte[]> after) {
+        Optional<ObjectFile> earlier = ObjectFile.read(file.path(), before);
+        Optional<ObjectFile> saved = ObjectFile.read(file.path(), after);
+        if (earlier.isEmpty() || saved.isEmpty()) {
             return before;
         }
+        ObjectFile result = earlier.get();
+        for (CleanedUp cleanup : change.cleanups()) {
+            ObjectKey key = cleanup.dropped().key();
+            if (cleanup.dropped().effect() == ObjectChange.Effect.REMOVED) {
+                result = result.without(key);
+                continue;
+            }
+            for (SettingChange setting : cleanup.dropped().settings()) {
+                String name = setting.name();
+                result =
+                        result.with(
+                                key, name, saved.get().find(key).flatMap(it -> it.setting(name)));
+            }
+        }
+        return result.content();
+    }
+
+    /** The draft gets a note for each line. */
+    private Optional<byte[]> withoutMistakes(Optional<byte[]> before, Draft draft)
+            throws IOException {
         ObjectKey key = ObjectFile.keyOf(GuestPath.parse(file.path()));
         List<String> removed =
                 file.objects().stream()
