@@ -122,8 +122,9 @@ class Undoing:
 
     def follow(self, offer: Offer, step: int, name: str) -> list[Answer]:
         """An offer that only removes an obstacle is followed by the undo, and by its further advice of that kind."""
-        answers = []
-        for _ in self.history.steps:
+        answers, followed = [], []
+        while True:
+            followed.append(offer)
             if isinstance(offer, Command):
                 answers.append(on_node(*offer))
                 is_whole = self.history.steps[step].kind in OF_DATA
@@ -131,13 +132,12 @@ class Undoing:
                 answers.append(self.clients.shell.undo(*offer.arguments))
                 is_whole = name in offer.arguments
             if is_whole or not answers[-1].has_worked:
-                break
+                return answers
             again = self.clients.shell.undo(name)
             offers = offers_in("\n".join(again.lines[1:]), name)
-            if again.has_worked or not offers:
+            if again.has_worked or not offers or offers[0] in followed:
                 return [*answers, again]
             offer = offers[0]
-        return answers
 
     def periods_of(self, answers: list[Answer]) -> list[Period]:
         """Those of the listed changes, the newest first."""
