@@ -37,7 +37,7 @@ class Journal:
 
     def __init__(self, program: str) -> None:
         self.program = program
-        self.since = f"@{int(time.time()) - 1}"
+        self.since = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(time.time() - 1))
         self.periods: list[Period] = []
         self.indexes: dict[str, int] = {}  # of the marks
         self.changes: dict[int, Json] = {}  # by their numbers
