@@ -136,7 +136,7 @@ class HandEditTest {
         long edit = bench.edit(VM, "scsi1: fast:vm-103-disk-2\n" + ORIGINAL);
 
         assertContains(
-                "fast:vm-103-disk-2 is removed; the volume stays",
+                "fast:vm-103-disk-2 is removed; no data are deleted",
                 bench.plan(undo -> undo.of(edit)).notes().toString());
     }
 

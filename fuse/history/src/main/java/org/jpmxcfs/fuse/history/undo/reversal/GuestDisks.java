@@ -314,20 +314,14 @@ final class GuestDisks {
                                     || isAddedByEdit(disk));
             boolean isBorrowed =
                     !before.names(disk) && volumes.otherGuests().containsKey(disk.volume());
-            if (isAddedByEdit(disk)
-                    && disk.isAttached()
-                    && !before.names(disk)
-                    && !result.names(disk)
-                    && !isBorrowed
-                    && !volumes.isMissing().test(disk.volume())) {
-                notes.add(
-                        "%s: only its line for %s is removed; the volume stays, if it exists"
-                                .formatted(key, disk.volume()));
-            }
             if (isDispensable && !disk.isAttached()) {
                 result = result.with(disk.setting(), Optional.empty());
             } else if (!result.names(disk) && !isBorrowed && !isDispensable) {
                 result = result.withUnused(disk, before);
+            } else if (!result.names(disk) && !isBorrowed && isAddedByEdit(disk)) {
+                notes.add(
+                        "%s: only the line of %s is removed; no data are deleted"
+                                .formatted(key, disk.volume()));
             } else if (!disk.isAttached() && isNewUnused(disk)) {
                 notes.add(
                         "%s: %s stays unused; '%s set %d --delete %s' on %s destroys it"

@@ -257,9 +257,8 @@ public final class GuestReversal {
             ObjectKey section = change.key();
             if (section.isSnapshot()) {
                 file = revertedSnapshot(change, before, after, file, disks);
-            } else if (GuestSettings.isOwnSection(section)) {
-                continue;
-            } else if (origins.isEdit(section)
+            } else if (!GuestSettings.isOwnSection(section)
+                    && origins.isEdit(section)
                     && file.find(section).equals(after.file().find(section))) {
                 file = FileReversal.reverted(change, before.file(), after.file(), file);
             } else if (section.isUnknownSection()) {
@@ -285,18 +284,21 @@ public final class GuestReversal {
         names.addAll(before.all().keySet());
         names.addAll(after.active().keySet());
         names.remove(GuestSettings.LOCK);
+        names.removeIf(
+                name -> !origins.isEdit(name) || !present.active(name).equals(after.active(name)));
         GuestSettings result = planned;
         for (String name : names) {
             Optional<String> old = before.active(name);
-            if (!origins.isEdit(name) || !present.active(name).equals(after.active(name))) {
-                continue;
-            } else if (!GuestSettings.isState(name)) {
-                if (present.get(name).equals(after.get(name))
-                        && result.get(name).equals(before.get(name))) {
-                    result = result.withSettingOf(before, name);
-                }
-            } else if (!name.equals(GuestSettings.PARENT) || !isLost(old, before, result)) {
-                result = new GuestSettings(key, result.file().with(key, name, old));
+            if (GuestSettings.isState(name)) {
+                boolean isDangling =
+                        name.equals(GuestSettings.PARENT) && isLost(old, before, result);
+                result =
+                        isDangling
+                                ? result
+                                : new GuestSettings(key, result.file().with(key, name, old));
+            } else if (present.get(name).equals(after.get(name))
+                    && result.get(name).equals(before.get(name))) {
+                result = result.withSettingOf(before, name);
             }
         }
         return result;
