@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
+import org.jpmxcfs.fuse.history.undo.DependentChangesException;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
@@ -322,16 +323,19 @@ public record HistoryTab(
                                                         .formatted(guest.key(), number),
                                                 ""));
         // One file only: the change may have touched others, which the user may not see.
-        UndoPlan plan =
-                reader.planUndo(
-                        RestorationTarget.of(files),
-                        new UndoOptions(
-                                true,
-                                new AllowList(user, reader.view(), node)::author,
-                                true,
-                                only,
-                                false),
-                        undo -> undo.of(number, new Subject.OfPath(file.path())));
+        UndoOptions options =
+                new UndoOptions(
+                        true, new AllowList(user, reader.view(), node)::author, true, only, false);
+        UndoPlan plan;
+        try {
+            plan =
+                    reader.planUndo(
+                            RestorationTarget.of(files),
+                            options,
+                            undo -> undo.of(number, new Subject.OfPath(file.path())));
+        } catch (DependentChangesException refused) {
+            throw withWayInTab(refused);
+        }
         String label = plan.changes().get(0).label();
         String command =
                 "jpmxcfs undo "
@@ -390,5 +394,18 @@ public record HistoryTab(
                 true,
                 only,
                 "");
+    }
+
+    /** The tab has no cascade, but its user can undo the changes of one in turn. */
+    private static RefusedException withWayInTab(DependentChangesException refused) {
+        return refused.offer()
+                .map(plan -> plan.changes().get(0).label())
+                .map(
+                        newest ->
+                                new RefusedException(
+                                        refused.reason(),
+                                        "undo change %s first, or %s"
+                                                .formatted(newest, refused.remedy())))
+                .orElse(refused);
     }
 }

@@ -83,6 +83,19 @@ class TabUndoTest {
     }
 
     @Test
+    void shouldNameAWayWithoutARootShellIfALaterChangeBlocks() throws IOException {
+        history.save("a@pve", WEB, "cores: 1\n");
+        long change = history.save("a@pve", WEB, "cores: 2\n");
+        history.save("a@pve", WEB, "cores: 3\n");
+
+        String refusal = refusal(OWNER, 100, change);
+
+        assertTrue(
+                refusal.matches(".* in change (\\w+); undo change \\1 first, or 'jpmxcfs undo .*"),
+                refusal);
+    }
+
+    @Test
     void shouldRefuseAFindingWithoutNamingWhatItIsAbout() throws IOException {
         String card = "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0\n";
         history.save("a@pve", WEB, "name: web\n" + card);
