@@ -133,7 +133,7 @@ class Judge:
         conflicts = [
             f"without it, step {i + 1} fails: {why}" for i, why in rejected.items() if i not in self.excused_steps
         ]
-        self.has_strayed |= attempt.is_forced and bool(conflicts)
+        self.has_strayed |= attempt.is_forced and (bool(conflicts) or "New finding" in attempt.output)
         if not is_decided or self.has_strayed:
             return self.judge_by_steps(attempt)
         if attempt.has_failed:
@@ -167,6 +167,7 @@ class Judge:
         # The undo of an undo, and a later step, leave no certain value.
         again = [self.history[index] for index in attempt.undone_before - attempt.undone]
         uncertain = own & self.touched(self.later(attempt) + again)
+        uncertain |= {key for key in own if any(guest in key for guest in self.restored(attempt))}
         for done in (self.history[index] for index in sorted(attempt.undone - attempt.undone_before, reverse=True)):
             for key in self.touched([done]):
                 if expected.get(key) != facts(done.after).get(key):
@@ -246,8 +247,9 @@ class Judge:
                 return True
             if key.startswith((ERROR, WARNING)) and key not in result:
                 return True  # Proxmox drops what it cannot read, with any save
-            if key.startswith(WARNING) and done.actor == Actor.HAND and key in self.cluster.facts(done.before):
-                return True  # the file is as it was; only in the replay has a later save dropped the line
+            is_as_it_was = done.actor == Actor.HAND or done.step.ends
+            if key.startswith(WARNING) and is_as_it_was and key in self.cluster.facts(done.before):
+                return True  # only in the replay has a later save dropped the line
             orphan = re.match(ERROR + r".*/(\d+): only its disk", key)
             if orphan and "delsnapshot" in attempt.output and f"{MARKS}/{orphan[1]}.runs" in attempt.after.running:
                 return True  # the stand-in for QEMU deletes no snapshot
