@@ -179,7 +179,7 @@ final class Draft {
         earlier.put(path, content);
     }
 
-    /** Notes whether a guest's file may be written without the API. All its changes must agree. */
+    /** Notes whether a file is written without the API. All notes on it must agree. */
     void noteWay(String path, boolean isDirect) {
         direct.put(path, isDirect && topmost(one -> one.direct.get(path)).orElse(true));
     }

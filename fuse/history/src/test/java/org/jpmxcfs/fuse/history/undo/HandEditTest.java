@@ -141,6 +141,18 @@ class HandEditTest {
     }
 
     @Test
+    void shouldWriteAJobThatAnEditHasMadeUnreadable() throws IOException {
+        answer(STOPPED);
+        String job = "vzdump: j\n\tschedule daily\n\tvmid 103\n";
+        bench.save("jobs.cfg", job);
+
+        bench.undo(bench.edit("jobs.cfg", job.replace("\tschedule daily\n", "")));
+
+        assertEquals(job, bench.text("jobs.cfg"));
+        assertFalse(Files.exists(requests));
+    }
+
+    @Test
     void shouldUndoThatUndo() throws IOException {
         bench.undo(bench.undo(bench.edit(VM, "memory: 512\n")));
 

@@ -77,7 +77,7 @@ final class ActionPlanner {
     private final List<Action> deletions = new ArrayList<>();
     private final List<Action> actions = new ArrayList<>();
     private final Set<String> made = new HashSet<>(); // directories that were looked at
-    private final Set<String> direct = new HashSet<>(); // guests that need no API
+    private final Set<String> direct = new HashSet<>(); // files that need no API
     private final Set<Long> returning = new HashSet<>(); // guests, after their destruction
     private final Set<String> kept = new TreeSet<>();
     private final List<String> notes = new ArrayList<>();

@@ -152,7 +152,7 @@ public final class RestorationPlan {
      */
     public record Rejection(String path, List<ProxmoxRequest> requests, String reason) {}
 
-    /** The guests at the paths in {@code direct} are written without the API. */
+    /** The files at the paths in {@code direct} are written without the API. */
     RestorationPlan(
             RestorationTarget target,
             List<Action> actions,
@@ -219,7 +219,7 @@ public final class RestorationPlan {
      * Plans to write files, to make directories, and to delete directories that would be empty.
      *
      * @param directories for each path, whether a directory is to be there
-     * @param direct the paths of the guests that are written without the API
+     * @param direct the paths of the files that are written without the API
      * @param returning the ids of the guests that come back after their destruction
      */
     public static RestorationPlan of(
