@@ -1,15 +1,14 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
-import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
@@ -19,14 +18,15 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
-import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 
 /**
  * What a save of Proxmox has dropped because it is invalid. That is no part of the change, and so
  * does not come back with its undo.
  *
- * <p>The view knows these entries of {@code user.cfg}. A removed line of a guest is taken for one
- * if another program wrote it, and either its name is unknown or that edit has been undone.
+ * <p>The view knows these entries of {@code user.cfg}. In other files, a removed line is taken for
+ * one if another program wrote it, and either its name is unknown or that edit has been undone.
  */
 record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChanges later) {
 
@@ -35,11 +35,12 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
             throws IOException {
         if (change.head().isEdit() || before.isEmpty() || after.isEmpty()) {
             return before;
-        } else if (file.path().equals(UserFile.PATH)
-                && change.head().madeBy() == ChangeOrigin.PROXMOX) {
-            return withoutCleanups(before, after);
+        } else if (file.path().equals(UserFile.PATH)) {
+            return change.head().madeBy() == ChangeOrigin.PROXMOX
+                    ? withoutCleanups(before, after)
+                    : before;
         }
-        return file.isOfGuest() ? withoutMistakes(before, draft) : before;
+        return withoutMistakes(before, draft);
     }
 
     private Optional<byte[]> withoutCleanups(Optional<byte[]> before, Optional<byte[]> after) {
@@ -68,32 +69,46 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
     /** The draft gets a note for each line. */
     private Optional<byte[]> withoutMistakes(Optional<byte[]> before, Draft draft)
             throws IOException {
-        ObjectKey key = ObjectFile.keyOf(GuestPath.parse(file.path()));
-        List<String> removed =
-                file.objects().stream()
-                        .filter(edit -> edit.key().equals(key))
-                        .flatMap(edit -> edit.settings().stream())
-                        .filter(it -> it.after().isEmpty() && !GuestSettings.isState(it.name()))
-                        .map(SettingChange::name)
-                        .toList();
         Optional<ObjectFile> version = ObjectFile.read(file.path(), before);
-        if (removed.isEmpty() || version.isEmpty()) {
+        if (version.isEmpty()
+                || file.objects().stream().flatMap(SideEffects::removedBy).findAny().isEmpty()) {
             return before;
         }
         ObjectFile result = version.get();
-        Subject subject = new Subject.OfGuest(view.guests().of(file.guest().orElseThrow()));
+        Subject subject =
+                file.isOfGuest()
+                        ? new Subject.OfGuest(view.guests().of(file.guest().orElseThrow()))
+                        : new Subject.OfPath(file.path());
         for (Blame line : view.blame(subject, file.indexBefore())) {
-            if (line.key().equals(key) && removed.contains(line.setting()) && isMistake(line)) {
-                result = result.with(key, line.setting(), Optional.empty());
+            if (isRemoved(line) && isMistake(line)) {
+                result = result.with(line.key(), line.setting(), Optional.empty());
                 draft.note(
-                        "%s: %s does not come back; it was written by hand in change %s"
-                                .formatted(
-                                        key,
-                                        Printable.line(line.setting()),
-                                        line.setBy().orElseThrow().label()));
+                        Printable.line(
+                                "%s: %s does not come back; it was written by hand in change %s"
+                                        .formatted(
+                                                line.key(),
+                                                line.setting(),
+                                                line.setBy().orElseThrow().label())));
             }
         }
         return result.content();
+    }
+
+    /** The chosen settings that a known object has lost, apart from its sections. */
+    private static Stream<String> removedBy(ObjectChange edit) {
+        ObjectKind kind = edit.key().kind();
+        return edit.settings().stream()
+                .filter(it -> edit.effect() == ObjectChange.Effect.CHANGED && it.after().isEmpty())
+                .filter(it -> edit.key().section().isEmpty() && !kind.isUnknown())
+                .map(SettingChange::name)
+                .filter(name -> !KnownSettings.of(kind, name).is(Trait.STATE));
+    }
+
+    private boolean isRemoved(Blame line) {
+        return file.objects().stream()
+                .filter(edit -> edit.key().equals(line.key()))
+                .flatMap(SideEffects::removedBy)
+                .anyMatch(line.setting()::equals);
     }
 
     private boolean isMistake(Blame line) {

@@ -153,6 +153,16 @@ class HandEditTest {
     }
 
     @Test
+    void shouldNotBringBackATypoInAStorageWithALaterEdit() throws IOException {
+        String storage = bench.text("storage.cfg");
+        bench.edit("storage.cfg", storage + "\tsprase 1\n");
+
+        bench.undo(bench.save("storage.cfg", storage + "\tblocksize 16k\n"));
+
+        assertEquals(storage, bench.text("storage.cfg"));
+    }
+
+    @Test
     void shouldUndoThatUndo() throws IOException {
         bench.undo(bench.undo(bench.edit(VM, "memory: 512\n")));
 
