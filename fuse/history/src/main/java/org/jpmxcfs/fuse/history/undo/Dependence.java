@@ -121,7 +121,9 @@ final class Dependence {
             for (ObjectChange own : NameUse.ofNamedObjects(file.objects())) {
                 // FileUndo follows the life of a guest.
                 if (!own.key().kind().isGuest() && (own.effect() == Effect.REMOVED || writes)) {
-                    addLife(eventsOf(own.key()), "", own.effect() == Effect.CHANGED);
+                    List<LifeEvent> events =
+                            context.names().lifeAfter(change.head(), own.key(), takenBack);
+                    addLife(events, "", own.effect() == Effect.CHANGED);
                 }
             }
         }
@@ -130,7 +132,7 @@ final class Dependence {
     private void checkSecrets(String path, Draft before) throws IOException {
         Set<ObjectKey> present = SecretOwners.in(path, before.content(path));
         for (ObjectKey owner : SecretOwners.in(path, draft.content(path))) {
-            if (!present.contains(owner)) {
+            if (!present.contains(owner) && !broughtBack.contains(owner)) {
                 addLife(eventsOf(owner), Printable.path(path) + ": ", true);
             }
         }
@@ -141,7 +143,9 @@ final class Dependence {
         for (NameUse use : NameUse.in(edit)) {
             for (List<LifeEvent> events : livesOf(use.name()).values()) {
                 ObjectKey object = events.get(0).object();
-                if (use.mayMean(object) && (use.isAdded() || isReplaced(events))) {
+                if (use.mayMean(object)
+                        && !broughtBack.contains(object)
+                        && (use.isAdded() || isReplaced(events))) {
                     addLife(events, edit.key() + ": ", isRight || object.kind().isGuest());
                 }
             }
@@ -149,7 +153,7 @@ final class Dependence {
     }
 
     private void addLife(List<LifeEvent> events, String place, boolean transfersRights) {
-        if (events.isEmpty() || broughtBack.contains(events.get(0).object())) {
+        if (events.isEmpty()) {
             return;
         }
         ObjectKey object = events.get(0).object();

@@ -120,6 +120,23 @@ final class NameIndex {
      */
     Map<ObjectKey, List<LifeEvent>> livesAfter(ChangeHead undone, String name, Set<Long> takenBack)
             throws IOException {
+        return livesAfter(undone, name, takenBack, removal -> true);
+    }
+
+    /**
+     * The same for one object, which a change has touched. A successor that came and went counts,
+     * unless an undo has removed it: whoever deleted it wanted no object of that name.
+     */
+    List<LifeEvent> lifeAfter(ChangeHead undone, ObjectKey object, Set<Long> takenBack)
+            throws IOException {
+        String name = NameUse.namesOf(object).get(0);
+        return livesAfter(undone, name, takenBack, removal -> removal.by.undo().isPresent())
+                .getOrDefault(object, List.of());
+    }
+
+    private Map<ObjectKey, List<LifeEvent>> livesAfter(
+            ChangeHead undone, String name, Set<Long> takenBack, Predicate<LifeEvent> isPassing)
+            throws IOException {
         if (undone.firstIndex() < lifeEvents.readAfter) {
             view.forEachBetween(undone.firstIndex(), lifeEvents.readAfter, true, this::addLives);
             lifeEvents.readAfter = undone.firstIndex();
@@ -128,7 +145,7 @@ final class NameIndex {
         for (LifeEvent event : lifeEvents.after(undone, name, takenBack)) {
             apply(event, lives.computeIfAbsent(event.object, first -> new ArrayList<>()), undone);
         }
-        lives.replaceAll((object, events) -> withoutPassingObjects(events));
+        lives.replaceAll((object, events) -> withoutPassingObjects(events, isPassing));
         lives.values().removeIf(List::isEmpty);
         return lives;
     }
@@ -164,11 +181,15 @@ final class NameIndex {
         return false;
     }
 
-    /** Leaves out the objects that were both created and removed since. */
-    private static List<LifeEvent> withoutPassingObjects(List<LifeEvent> events) {
+    /** Leaves out the objects that were created since, and whose removal passes a test. */
+    private static List<LifeEvent> withoutPassingObjects(
+            List<LifeEvent> events, Predicate<LifeEvent> isPassing) {
         List<LifeEvent> rest = new ArrayList<>();
         for (LifeEvent event : events) {
-            if (!event.isCreation && !rest.isEmpty() && rest.get(rest.size() - 1).isCreation) {
+            if (!event.isCreation
+                    && isPassing.test(event)
+                    && !rest.isEmpty()
+                    && rest.get(rest.size() - 1).isCreation) {
                 rest.remove(rest.size() - 1);
             } else {
                 rest.add(event);

@@ -191,6 +191,16 @@ class DependenceTest {
     }
 
     @Test
+    void shouldNotBringBackAnObjectWhoseNameWasRemovedAgain() throws IOException {
+        save("storage.cfg", NAS);
+        long first = save("storage.cfg", "");
+        long created = save("storage.cfg", NAS);
+        long second = save("storage.cfg", "");
+
+        cascade(first, second, created);
+    }
+
+    @Test
     void shouldBlameTheChangeThatRemovedAnObjectWithoutSettings() throws IOException {
         save(USERS, BEN + "group:ops:ben@pve::");
         long left = save(USERS, BEN + "group:ops:::");
