@@ -10,7 +10,6 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
-import org.jpmxcfs.fuse.history.change.TaskKind;
 import org.jpmxcfs.fuse.history.undo.plan.GuestHistory;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
@@ -20,10 +19,8 @@ import org.jpmxcfs.fuse.history.undo.reversal.FileReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestReversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Reversal;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
-import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.OwnPortRule;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -75,7 +72,7 @@ record FileUndo(
                 }
             } else if (file.paths().size() > 1) {
                 planMove(before, after);
-            } else if (belongsToSuccessor()) {
+            } else if (succession().belongsToSuccessor()) {
                 draft.note(
                         Printable.path(file.path()) + " is that of the present guest, and stays");
             } else {
@@ -202,8 +199,9 @@ record FileUndo(
         Optional<GuestPath> holder = draft.guest(to.id());
         GuestPath guest = holder.orElse(from);
         Optional<byte[]> present = draft.content(guest.toString());
-        if (present.isPresent() && !isOfPresentGuest(guest)) {
-            if (after.isPresent() || !keepsRestored(guest, before.orElseThrow(), present.get())) {
+        if (present.isPresent() && !succession().isOfPresentGuest(guest)) {
+            if (after.isPresent()
+                    || !succession().keepsRestored(guest, before.orElseThrow(), present.get())) {
                 throw GuestHistory.anotherGuest(
                         to, guest, after.isPresent() ? file.indexAfter() : file.indexBefore());
             }
@@ -258,53 +256,8 @@ record FileUndo(
         draft.put(former.toString(), content);
     }
 
-    /**
-     * Whether a destroyed guest was restored from a backup since. It then keeps its own files, and
-     * gets back what else went with it. In doubt, that is a finding.
-     */
-    private boolean keepsRestored(GuestPath guest, byte[] destroyed, byte[] present) {
-        Optional<Change> creation =
-                later.all().stream()
-                        .filter(it -> it.files().get(0).pathBefore().isEmpty())
-                        .reduce((older, newer) -> newer);
-        if (creation.isEmpty() || draft.broughtBack(guest.id()).isPresent()) {
-            return false;
-        }
-        boolean isRestored = creation.get().head().hasTask(TaskKind.RESTORE);
-        boolean isSame = GuestDefinition.of(destroyed).hasSameIdentity(GuestDefinition.of(present));
-        if (!isRestored && (!isSame || creation.get().head().by().isKnown())) {
-            return false;
-        }
-        ObjectKey key = ObjectFile.keyOf(guest);
-        if (isRestored && isSame) {
-            draft.note(key + " was restored from its backup since, and keeps that configuration");
-        } else {
-            draft.addFinding(
-                    "%s: it is unknown whether change %s has restored this very guest"
-                            .formatted(key, creation.get().head().label()));
-        }
-        return true;
-    }
-
-    /** Whether the file went with its guest, and a later guest with that id has one of its own. */
-    private boolean belongsToSuccessor() throws IOException {
-        if (file.guest().isEmpty()
-                || file.pathAfter().isPresent()
-                || draft.content(file.path()).isEmpty()) {
-            return false;
-        }
-        Optional<GuestPath> holder =
-                draft.guest(context.view().guests().of(file.guest().get()).path().id());
-        return holder.isPresent() && !isOfPresentGuest(holder.get());
-    }
-
-    /** Whether the change is of the guest that has the id now, or that the draft brings back. */
-    private boolean isOfPresentGuest(GuestPath present) throws IOException {
-        Optional<Long> life = draft.broughtBack(present.id());
-        return life.isPresent()
-                ? life.equals(file.guest().map(ChangedFile.Owner::life))
-                : context.view().guests().withId(present.id()).stream()
-                        .anyMatch(guest -> !guest.isDestroyed() && file.isOf(guest));
+    private GuestSuccession succession() {
+        return new GuestSuccession(context, file, later, draft);
     }
 
     private void put(String path, Optional<byte[]> present, Reversal reversal) throws IOException {
