@@ -14,7 +14,6 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.proxmox.Disk;
-import org.jpmxcfs.fuse.proxmox.objects.NameUse;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
@@ -103,7 +102,7 @@ final class SingleUndo {
         return draft;
     }
 
-    /** One write cannot end a guest and bring back another: Proxmox would take it for an edit. */
+    /** A later guest is never removed as a mere dependent of the one that it has replaced. */
     private static void requireNoExchange(Draft present, Draft draft) throws RefusedException {
         for (GuestPath guest : present.guests()) {
             if (draft.broughtBack(guest.id()).isPresent() && draft.guest(guest.id()).isPresent()) {
@@ -163,7 +162,7 @@ final class SingleUndo {
                 (refused.onlyUseObject() ? alone : together).map(Way::plan));
     }
 
-    /** The cascade, unless it is refused or would remove a guest, a disk or a user for an edit. */
+    /** The cascade, unless it is refused, or removes a guest, disk or user for something less. */
     private Optional<Way> together(DependentChangesException refused) throws IOException {
         UndoPlan plan;
         try {
@@ -171,7 +170,8 @@ final class SingleUndo {
         } catch (RefusedException cascadeRefused) {
             return Optional.empty();
         }
-        if (isEdit(change) && dependents.values().stream().anyMatch(SingleUndo::addsValuables)) {
+        if (!addsValuables(change)
+                && dependents.values().stream().anyMatch(SingleUndo::addsValuables)) {
             return Optional.empty();
         }
         UndoOptions options =
@@ -179,12 +179,6 @@ final class SingleUndo {
         String effect = dependents.size() == 1 ? "both" : "it with " + labels();
         return Optional.of(
                 new Way(options.commandFor(change.head(), named) + " undoes " + effect, plan));
-    }
-
-    private static boolean isEdit(Change change) {
-        return change.files().stream()
-                .flatMap(file -> NameUse.ofNamedObjects(file.objects()).stream())
-                .allMatch(object -> object.effect() == Effect.CHANGED);
     }
 
     /** Whether a change has created a guest or a user, or attached a disk. */

@@ -180,6 +180,18 @@ class DependenceTest {
     }
 
     @Test
+    void shouldNotOfferToRemoveAGuestForTheSakeOfAStorage() throws IOException {
+        save("storage.cfg", "");
+        long created = save("storage.cfg", NAS);
+        save("nodes/a/qemu-server/104.conf", "scsi0: nas:104/vm-104-disk-0.raw");
+
+        DependentChangesException refused = refusal(created);
+
+        assertTrue(refused.offer().isEmpty());
+        assertFalse(refused.remedy().contains("--cascade"), refused.remedy());
+    }
+
+    @Test
     void shouldNotOfferToRemoveAUserForTheSakeOfAnEdit() throws IOException {
         save(USERS, BEN);
         long edit = save(USERS, BEN.replace(":1:0:", ":1:5:"));
