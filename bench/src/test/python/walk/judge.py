@@ -253,13 +253,13 @@ class Judge:
             orphan = re.match(ERROR + r".*/(\d+): only its disk", key)
             if orphan and "delsnapshot" in attempt.output and f"{MARKS}/{orphan[1]}.runs" in attempt.after.running:
                 return True  # the stand-in for QEMU deletes no snapshot
+            if has_note and any(guest in key for guest in overwritten) and re.search("/scsi|/unused|snapshot", key):
+                return True
             if key.endswith("/size") and is_true_size(result.get(key, ""), result.get(key.removesuffix("size"), "")):
                 return present.get(key) != result[key]  # any request for a disk corrects its size
             active = re.match(r"~.*?/(\d+)/active", key)
             if active and f"{MARKS}/{active[1]}.runs" not in attempt.after.running:
                 return True  # its next start applies what is pending
-            if has_note and any(guest in key for guest in overwritten) and re.search("/scsi|/unused|snapshot", key):
-                return True
             disk = re.fullmatch(r"(.*/)unused/(\w+):\[.*\]", key)
             if not disk:
                 return has_note and "[gone]" in result.get(key, "")
