@@ -35,6 +35,7 @@ record GuestSuccession(
         if (isRestored && isSame) {
             draft.note(key + " was restored from its backup since, and keeps that configuration");
         } else {
+            draft.note(key + " exists again, and keeps its present configuration");
             draft.addFinding(
                     "%s: it is unknown whether change %s has restored this very guest"
                             .formatted(key, creation.get().head().label()));

@@ -227,6 +227,17 @@ class RepairTest {
     }
 
     @Test
+    void shouldNotCallAGuestBackIfAnotherBackupHasItsId() throws IOException {
+        long removed = bench.byHand(files -> files.delete(GUEST));
+        bench.task(
+                "anna@pve",
+                "qmrestore 103",
+                files -> files.replace(GUEST, Names.toBytes("name: other\n")));
+
+        assertContains("vm 103 exists again", bench.refusal(removed));
+    }
+
+    @Test
     void shouldGiveNothingToANewGuestWithTheSameAddress() throws IOException {
         long destroyed = destroyWithPoolAndJob();
         bench.task(
