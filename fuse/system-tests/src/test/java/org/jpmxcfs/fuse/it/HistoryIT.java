@@ -94,7 +94,7 @@ class HistoryIT {
     }
 
     @Test
-    void shouldBringBackADirectoryAndLeaveAMigratedGuestOnItsNode() throws Exception {
+    void shouldBringBackADirectoryAndAGuestThatWasMovedToNoNode() throws Exception {
         // given
         Path firewall = Files.createDirectory(daemon.mount("rules"));
         Files.writeString(firewall.resolve("cluster.fw"), "a");
@@ -124,7 +124,9 @@ class HistoryIT {
         assertEquals("a", Files.readString(firewall.resolve("cluster.fw")));
         assertEquals("b", Files.readString(firewall.resolve("100.fw")));
         assertEquals(0, ofGuests.status());
-        assertTrue(ofGuests.err().contains("stays on node2"), ofGuests::toString);
+        assertTrue(ofGuests.err().contains("moves back to node1"), ofGuests::toString);
+        assertEquals("cores: 1\n", Files.readString(daemon.mount("nodes/node1", config)));
+        Files.delete(daemon.mount("nodes/node1", config));
         assertEquals(others, Snapshot.of(guests));
     }
 

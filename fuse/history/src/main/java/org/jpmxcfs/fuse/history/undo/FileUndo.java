@@ -238,11 +238,11 @@ record FileUndo(
 
     /** Whether the file of a guest is still where a change has moved it, and can simply return. */
     static boolean movesBack(
-            ChangeHead head, ChangedFile file, Draft draft, RestorationTarget target) {
-        return draft.guest(GuestPath.parse(file.path()).id())
-                .filter(guest -> guest.toString().equals(file.path()))
-                .filter(guest -> target.mayMoveBack(guest, EditOrigins.originOf(head)))
-                .isPresent();
+            ChangeHead head, ChangedFile file, Draft draft, RestorationTarget target)
+            throws IOException {
+        GuestPath moved = GuestPath.parse(file.path());
+        return draft.guest(moved.id()).equals(Optional.of(moved))
+                && target.mayMoveBack(moved, EditOrigins.originOf(head));
     }
 
     private void moveBack(GuestPath guest, GuestPath former) throws IOException {

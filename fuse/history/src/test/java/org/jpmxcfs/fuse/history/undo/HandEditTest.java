@@ -272,6 +272,18 @@ class HandEditTest {
     }
 
     @Test
+    void shouldNotMoveAGuestAwayFromAMemberWithoutAskingTheApi() throws IOException {
+        bench.save(
+                "corosync.conf",
+                "nodelist {\n  node {\n    name: b\n    nodeid: 2\n    ring0_addr: 192.0.2.2\n  }\n}\ntotem {\n  cluster_name: c\n  config_version: 1\n}\n");
+        long moved = bench.byHand(files -> files.move(VM, ON_B));
+
+        assertContains("it may run there", bench.refusal(moved));
+        restore();
+        assertEquals(ORIGINAL, bench.text(ON_B));
+    }
+
+    @Test
     void shouldNotMoveTheFileOfAGuestThatRunsOnItsNewNode() throws IOException {
         long moved = bench.byHand(files -> files.move(VM, ON_B));
 

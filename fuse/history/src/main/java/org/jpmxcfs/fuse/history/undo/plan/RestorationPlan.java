@@ -379,7 +379,7 @@ public final class RestorationPlan {
         return !members(present).isEmpty() && !members(present).equals(members(other));
     }
 
-    private static List<ConfiguredCluster.Node> members(Optional<byte[]> conf) {
+    static List<ConfiguredCluster.Node> members(Optional<byte[]> conf) {
         return conf.map(Conf::of)
                 .flatMap(Conf::parsed)
                 .map(ConfiguredCluster::nodes)

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.proxmox.RunningGuests;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
  * The present tree, into which the past is written back.
@@ -34,7 +35,7 @@ public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
      * Whether the file of a guest can simply return from where it was moved. Proxmox migrates no
      * guest to a directory that is no node, so an unknown program that did was another one.
      */
-    public boolean mayMoveBack(GuestPath guest, ChangeOrigin mover) {
+    public boolean mayMoveBack(GuestPath guest, ChangeOrigin mover) throws IOException {
         return switch (mover) {
             case OTHER -> !mayRun(guest);
             case UNKNOWN -> lacksNode(guest.node());
@@ -48,9 +49,12 @@ public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
     }
 
     /** Whether a guest may run on the node of its file. A directory that is no node runs none. */
-    boolean mayRun(GuestPath guest) {
-        return api.filter(it -> !it.lacksNode(guest.node()) && it.isRunning(guest).orElse(true))
-                .isPresent();
+    boolean mayRun(GuestPath guest) throws IOException {
+        if (api.isEmpty()) {
+            return RestorationPlan.members(files.readIfFile(CorosyncConf.PATH)).stream()
+                    .anyMatch(member -> member.name().equals(guest.node()));
+        }
+        return !lacksNode(guest.node()) && api.get().isRunning(guest).orElse(true);
     }
 
     /**
