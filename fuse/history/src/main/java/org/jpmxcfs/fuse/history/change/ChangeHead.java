@@ -79,6 +79,11 @@ public record ChangeHead(
         return undo().isPresent() || (madeBy == ChangeOrigin.OTHER && takeover.isEmpty());
     }
 
+    /** Whether it is an edit that cannot have gone through Proxmox's API, as an undo may. */
+    public boolean isDirectEdit() {
+        return isEdit() && undo().isEmpty();
+    }
+
     /** This change, on the assumption that another program than Proxmox made it. */
     public ChangeHead asEdit() {
         return new ChangeHead(

@@ -163,7 +163,7 @@ record FileUndo(
                     "if you are sure, name the file: 'jpmxcfs undo %s %s'"
                             .formatted(change.head().label(), path));
         }
-        if (change.head().isEdit() && change.head().undo().isEmpty()) {
+        if (change.head().isDirectEdit()) {
             draft.noteWay(path, true); // the API may not know what the edit has made unreadable
         }
         put(path, present, reversal);

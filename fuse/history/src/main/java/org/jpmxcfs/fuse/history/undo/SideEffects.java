@@ -113,7 +113,7 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
 
     private boolean isMistake(Blame line) {
         return line.setBy()
-                .filter(writer -> writer.madeBy() == ChangeOrigin.OTHER && writer.undo().isEmpty())
+                .filter(ChangeHead::isDirectEdit)
                 .filter(
                         writer ->
                                 KnownSettings.find(line.key().kind(), line.setting()).isEmpty()

@@ -86,7 +86,7 @@ public record EditOrigins(
         return "[" + section + "]";
     }
 
-    /** The lock of a backup does not count. An undo may have used the API. */
+    /** The lock of a backup does not count. */
     private static Optional<Instant> byHandSince(List<Change> changes) {
         List<ChangeHead> edits =
                 changes.stream()
@@ -97,7 +97,7 @@ public record EditOrigins(
                                                         .allMatch(ChangedObject::isRoutine))
                         .map(Change::head)
                         .toList();
-        return edits.stream().allMatch(head -> head.isEdit() && head.undo().isEmpty())
+        return edits.stream().allMatch(ChangeHead::isDirectEdit)
                 ? edits.stream()
                         .map(head -> Instant.ofEpochMilli(head.timeMillis()))
                         .min(Comparator.naturalOrder())
