@@ -129,7 +129,7 @@ public final class Main implements CommandHost.Program {
             name = "package",
             description = {
                 "Build Debian packages and a tarball (in a checkout of the sources only).",
-                "The second package adds a History tab to Proxmox's web interface.",
+                "The second package adds a History tab to the Proxmox GUI.",
                 "As root it first installs what the build needs."
             },
             footer = {"  fuse/bin/jpmxcfs package /tmp", "  apt install /tmp/jpmxcfs_*.deb"})

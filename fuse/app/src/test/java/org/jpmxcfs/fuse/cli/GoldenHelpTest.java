@@ -8,6 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,9 +27,47 @@ class GoldenHelpTest {
             `man jpmxcfs-cluster-join`. [What scripts may rely on](compatibility.md) has the exit statuses, and the
             [commands that the help hides](compatibility.md#hidden-commands-and-options).
 
-            Each command has `--help` and `--version`. Where the usage has `--json`, that prints the result for programs.
+            These mean the same in each command whose usage has them, unless that describes them again:
+
+            ```text
+            %s```
 
             """;
+
+    /** The page describes these once, where the help repeats them for each command. */
+    private static final String COMMON_OPTIONS =
+            """
+                  [MOUNTPOINT]         Directory of the mount (default: /etc/pve).
+                  --mount=MOUNTPOINT   Where the tree is mounted (default: the mount of the
+                                         running daemon, or /etc/pve).
+                  --data-dir=DIR       Directory of database and journal (default: that of
+                                         the mount you are in, or of the only one, else
+                                         /var/lib/pve-cluster).
+                  --node=NAME          Name of this node (default: host name up to the
+                                         first dot).
+                  --dry-run            Show what would change, and change nothing.
+                  --yes                Do not ask.
+                  --json               Print JSON, for programs.
+              -h, --help               Show this help message and exit.
+              -V, --version            Print version information and exit.
+            """;
+
+    /** Commands that share several options with an earlier one, which describes them. */
+    private static final Map<String, String> SIBLINGS =
+            Map.of(
+                    "mount",
+                    "observe",
+                    "watch",
+                    "history",
+                    "cluster create",
+                    "cluster join",
+                    "node show",
+                    "node restore");
+
+    /** An option or parameter of a help text, with the lines that continue it. */
+    private static final Pattern OPTION = Pattern.compile("(?m)^ {2,6}[-\\[].*\n(?: {8,}.*\n)*");
+
+    private static final Pattern SUBCOMMANDS = Pattern.compile("(?m)^Commands:\n(?: .*\n)+");
 
     @Test
     void shouldPrintTheKnownHelpOfEveryCommand() throws IOException {
@@ -46,7 +87,7 @@ class GoldenHelpTest {
     @Test
     void shouldListEveryCommandInTheManual() throws IOException {
         List<String> commands = CommandNames.shown();
-        StringBuilder page = new StringBuilder(REFERENCE_HEAD);
+        StringBuilder page = new StringBuilder(REFERENCE_HEAD.formatted(COMMON_OPTIONS));
         for (String command : commands) {
             if (!command.contains(" ")) {
                 page.append("- [%1$s](#jpmxcfs-%1$s)\n".formatted(command));
@@ -54,13 +95,17 @@ class GoldenHelpTest {
         }
         for (String command : commands) {
             String level = command.contains(" ") ? "###" : "##";
-            String help =
-                    CommandRun.of((command + " --help").split(" "))
-                            .out()
-                            .replaceAll(
-                                    "(?m)^ +(-h, --help|-V, --version|--json +Print JSON,) .*\n",
-                                    "");
-            page.append("\n%s jpmxcfs %s\n\n```text\n%s```\n".formatted(level, command, help));
+            String help = SUBCOMMANDS.matcher(helpOf(command)).replaceAll("");
+            help = withoutOptionsOf(COMMON_OPTIONS, help);
+            page.append("\n%s jpmxcfs %s\n\n".formatted(level, command));
+            String sibling = SIBLINGS.get(command);
+            if (sibling != null) {
+                help = withoutOptionsOf(helpOf(sibling), help);
+                page.append(
+                        "Its other options are as for [`%s`](#jpmxcfs-%s).\n\n"
+                                .formatted(sibling, sibling.replace(' ', '-')));
+            }
+            page.append("```text\n%s```\n".formatted(help));
         }
 
         assertCurrent(Path.of("../../docs/reference/commands.md"), page.toString());
@@ -81,7 +126,7 @@ class GoldenHelpTest {
         List<String> commands = CommandNames.all();
         List<String> withoutJson = new ArrayList<>();
         for (String command : commands) {
-            String help = CommandRun.of((command + " --help").split(" ")).out();
+            String help = helpOf(command);
             assertTrue(help.matches("(?s).*\\nExamples:\\n.*jpmxcfs.*"), command);
             boolean isGroup = commands.stream().anyMatch(other -> other.startsWith(command + " "));
             if (!isGroup && !help.contains("[--json]")) {
@@ -120,6 +165,22 @@ class GoldenHelpTest {
 
         // then
         assertGolden("errors.txt", text.toString());
+    }
+
+    private static String helpOf(String command) {
+        return CommandRun.of((command + " --help").split(" ")).out();
+    }
+
+    /** A help text without the options that another text describes in the same words. */
+    private static String withoutOptionsOf(String other, String help) {
+        List<String> described =
+                OPTION.matcher(other).results().map(GoldenHelpTest::withoutSpaces).toList();
+        return OPTION.matcher(help)
+                .replaceAll(option -> described.contains(withoutSpaces(option)) ? "" : "$0");
+    }
+
+    private static String withoutSpaces(MatchResult option) {
+        return option.group().replaceAll("\\s", "");
     }
 
     private static void append(StringBuilder text, String... args) {

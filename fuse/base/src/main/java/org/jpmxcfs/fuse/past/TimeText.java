@@ -18,6 +18,9 @@ public record TimeText(InstantSource clock, ZoneId zone) {
     public static final String FORMS =
             "'2026-11-22 15:04', 'yesterday 9:00', 'monday', '2 hours ago', '1h30m', 'now', or a time as 'history', 'date' or a log prints it";
 
+    /** Ends the help of an option that takes a time. */
+    public static final String EXAMPLES = "such as '2026-11-22 15:04', 'yesterday 9:00' or -2h.";
+
     private static final DateTimeFormatter PRESENT =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss zzz", Locale.ROOT);
 

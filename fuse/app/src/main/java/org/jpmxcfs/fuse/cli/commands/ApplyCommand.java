@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
         name = "apply",
         description = {
             "Make the tree equal to a directory, such as a git checkout.",
-            "Shows what would change and asks before it writes. Files that the directory lacks"
-                    + " are kept unless --prune is given. A checkout of 'jpmxcfs pull', or a clone"
+            "Shows what would change and asks before it writes. A checkout of"
+                    + " 'jpmxcfs pull', or a clone"
                     + " of one, is merged: only what was changed there is written, and nothing if"
                     + " the tree has changed the same file. Masked secrets keep their values."
         },
@@ -51,17 +51,19 @@ import picocli.CommandLine.Option;
 public final class ApplyCommand extends PrintingCommand {
     @Mixin private BaselineOptions baseline;
 
-    @Option(names = "--prune", description = "Delete files that the directory lacks.")
+    @Option(
+            names = "--prune",
+            description = "Delete files that the directory lacks, which otherwise stay.")
     private boolean isPruning;
 
     @Option(
             names = "--overwrite",
-            description = "Also write what the tree has changed since 'jpmxcfs pull'.")
+            description = "Also overwrite what has changed in the tree since 'jpmxcfs pull'.")
     private boolean isOverwriting;
 
     @Option(
             names = "--force",
-            description = "Also write files of which Proxmox would ignore lines.")
+            description = "Write a file even if Proxmox would ignore lines of it.")
     private boolean isForced;
 
     @Option(
@@ -74,13 +76,13 @@ public final class ApplyCommand extends PrintingCommand {
 
     @Option(
             names = "--try",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             description =
                     "Undo the changes after this time, such as 10m, unless 'jpmxcfs confirm' keeps"
                             + " them.")
     private Duration trial; // null if they are final
 
-    @Option(names = "--dry-run", description = "Only show what would change.")
+    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
     private boolean isDry;
 
     @Mixin private YesOption yes;

@@ -44,18 +44,18 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "audit",
-        description = "Check that the history is as it was written.",
+        description = "Check that the history has not been altered.",
         subcommands = AuditCommand.Verify.class,
         footer = "  jpmxcfs audit verify")
 public final class AuditCommand {
     @Command(
             name = "verify",
             description = {
-                "Compare each entry of the journal with the chain of hashes; exit status"
+                "Compare each entry of the journal with the hash chain; exit status"
                         + " 1 at the first mismatch.",
-                "Other nodes remember the newest hash of this one. Whoever is root here can change"
-                        + " what they have told it, so compare copies of the data directories of"
-                        + " several nodes elsewhere for a proof."
+                "It also compares the hashes that other nodes have kept for this one."
+                        + " Root on this node can forge those, so for a proof, check copies of"
+                        + " several nodes' data directories on another machine."
             },
             footer = {
                 "  jpmxcfs audit verify",

@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
         name = "blame",
         description = {
             "Show who set each setting of a guest or a file, and when.",
-            "A guest is shown with its firewall, and a destroyed one as it last was. A setting that is"
-                    + " older than the history has no change."
+            "A guest is shown with its firewall, and a destroyed one as it last"
+                    + " was. No change is shown for a setting that is older than the history."
         },
         footer = {
             "  jpmxcfs blame 103",
@@ -47,7 +47,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
     @Option(
             names = "--at",
             paramLabel = "CHANGE|TIME",
-            description = "As it was after this change, or at this time: " + TimeText.FORMS + ".")
+            description = "As it was after this change, or at this time, " + TimeText.EXAMPLES)
     private Moment at;
 
     @Option(names = "--all", description = "Also show the settings of snapshots.")

@@ -60,9 +60,9 @@ public final class DbCommand extends CommandGroup {
             name = "backup",
             hidden = true,
             description = {
-                "Write the whole state to a file, with every change that was"
+                "Write the whole tree to a file, with every change that was"
                         + " acknowledged before it began.",
-                "An older form of 'jpmxcfs db export'; it fails if the journal is damaged."
+                "Another form of 'jpmxcfs db export'; it fails if the journal is damaged."
             },
             footer = "  jpmxcfs db backup /root/config.db")
     void backup(
@@ -204,11 +204,12 @@ public final class DbCommand extends CommandGroup {
     @Command(
             name = "import",
             description = {
-                "Replace the whole state with a backup, or with the config.db of a Proxmox node.",
+                "Replace the whole tree with a backup, or with the config.db of a"
+                        + " Proxmox node.",
                 "Stop the service first. The present database and journal are kept under dated"
                         + " names.",
-                "With --accept-edits, both stay: what differs becomes the next entries of the journal,"
-                        + " and everything before can be brought back."
+                "With --accept-edits they stay in use, so the earlier history can still"
+                        + " be restored."
             },
             footer = {
                 "  jpmxcfs db import /root/config.db",
@@ -221,8 +222,7 @@ public final class DbCommand extends CommandGroup {
             @Option(
                             names = "--accept-edits",
                             description =
-                                    "Take rows as they are, whoever wrote them, as one change of the"
-                                            + " present state.")
+                                    "Accept the rows whoever wrote them, and record what differs as one change.")
                     boolean acceptEdits,
             @Mixin JsonOption json)
             throws IOException {
@@ -266,9 +266,9 @@ public final class DbCommand extends CommandGroup {
     @Command(
             name = "edit",
             description = {
-                "Open a copy of the database in sqlite3, and take over what was changed in it.",
-                "Stop the service first. The edit is one change of the journal, which can be undone; when"
-                        + " sqlite3 ends with an error, nothing is taken over."
+                "Open a copy of the database in sqlite3, and apply your edits to the tree.",
+                "Stop the service first. The edit is one change of the journal, which"
+                        + " can be undone; if sqlite3 ends with an error, nothing is applied."
             },
             footer = {
                 "  jpmxcfs db edit",

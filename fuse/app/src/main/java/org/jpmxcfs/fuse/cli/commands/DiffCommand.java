@@ -46,8 +46,7 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
     @Parameters(
             arity = "0..1",
             paramLabel = "GUEST|PATH",
-            description =
-                    NodeHistory.FORMS + "; or the name of a change (default: the whole tree).")
+            description = NodeHistory.FORMS + "; or a change ID (default: the whole tree).")
     private String path = "/";
 
     @Mixin private NodeDirOption dataDir;
@@ -55,18 +54,21 @@ public final class DiffCommand extends PrintingCommand implements ReadingCommand
     @Option(
             names = "--from",
             paramLabel = "CHANGE|TIME",
-            description = "The earlier moment: a change, or " + TimeText.FORMS)
+            description =
+                    "The earlier version: after this change, or at this time, " + TimeText.EXAMPLES)
     private Moment from;
 
     @Option(
             names = "--to",
             paramLabel = "CHANGE|TIME",
-            description = "The later moment (default: now).")
+            description = "The later version (default: now).")
     private Moment to;
 
     @Option(
             names = "--all",
-            description = "Also compare locks, states that services write, and files of editors.")
+            description =
+                    "Also compare locks, runtime state such as that of HA, and editors'"
+                            + " temporary files.")
     private boolean isAll;
 
     @Option(names = "--stat", description = "Only show how many lines of each file differ.")

@@ -54,9 +54,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show who changed which setting, and when.",
             "Oldest change first. A change is one task, API request, command or save, whatever files it touched."
-                    + " Give its NAME to undo and --at. A guest keeps its history"
-                    + " when it migrates or gets another name. Changes of locks alone, states that"
-                    + " services write, and files that editors leave are shown with --all."
+                    + " Give its ID to undo and --at. A guest keeps its history when it"
+                    + " migrates or is renamed."
         },
         footer = {
             "  jpmxcfs history --since='yesterday 9:00' --by=anna",
@@ -73,7 +72,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             paramLabel = "GUEST|PATH",
             description =
                     NodeHistory.FORMS
-                            + "; or the name of a change, or of an object such as a user or storage (default: the whole tree).")
+                            + "; or a change ID; or the name of a user, a storage or another object"
+                            + " (default: the whole tree).")
     private String path = "/";
 
     @Mixin private NodeDirOption dataDir;
@@ -107,8 +107,9 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             names = "--search",
             paramLabel = "TEXT",
             description =
-                    "Only changes in which a value with this text came or went, changes of objects"
-                            + " and roles with it in their names, the change with this name, or those from this address.")
+                    "Only changes that added or removed a value with this text, or that"
+                            + " have it in the name of an object or role, as their ID, or as the"
+                            + " client's address.")
     private String search;
 
     @Option(
@@ -134,8 +135,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Option(
             names = "--superseded",
             description =
-                    "List local changes that were overwritten by another node's state, as when a "
-                            + "cluster merges, and how to restore them.")
+                    "List local changes that were overwritten by another node's tree, as"
+                            + " when a split cluster merges, and how to restore them.")
     private boolean ofSuperseded;
 
     @Option(
@@ -153,8 +154,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Option(
             names = "--with-private",
             description =
-                    "With --patch: do not leave out the contents of priv, nodes/*/priv"
-                            + " and private keys, nor secret settings.")
+                    "With --patch: also show secret settings, private keys, and the files"
+                            + " in priv and nodes/*/priv.")
     private boolean withPrivate;
 
     @Mixin private JsonOption json;
@@ -162,8 +163,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Option(
             names = "--objects",
             description =
-                    "With --json: each change with its objects and settings, in place of the steps of"
-                            + " files. --setting, --search and --kind imply it.")
+                    "With --json: print each change with its objects and settings, instead"
+                            + " of each step of a file. --setting, --search and --kind imply it.")
     private boolean isByObjects;
 
     @Override

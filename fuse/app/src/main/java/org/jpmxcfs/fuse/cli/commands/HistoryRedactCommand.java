@@ -41,11 +41,11 @@ import picocli.CommandLine.Parameters;
         description = {
             "Remove a password that was written by mistake from the history of a file, on all nodes"
                     + " of the cluster.",
-            "Change the file first. Then every past version with the password loses its content; time,"
-                    + " author and size stay. Name the password, or the change that brought it in: then"
-                    + " these are the versions with a line that came in with it and is gone now. Copies"
-                    + " of the file in the tree, recorded requests and lines of the cluster log lose it,"
-                    + " too. Proxmox's own logs, backups and nodes of pmxcfs keep it."
+            "Change the file first, then give the password or the change that added"
+                    + " it. Every past version with the password loses its content; time,"
+                    + " author and size stay. The password is also removed from copies of the"
+                    + " file in the tree, recorded requests and lines of the cluster log."
+                    + " Proxmox's own logs, backups and nodes of pmxcfs keep it."
         },
         footer = {
             "  jpmxcfs history redact storage.cfg --text-file=-",
@@ -70,7 +70,8 @@ public final class HistoryRedactCommand extends PrintingCommand {
             names = "--at",
             paramLabel = "CHANGE|TIME",
             description =
-                    "The change that brought the password in, as 'jpmxcfs history PATH' has it.")
+                    "The change that added the password. Redacts each version with a line"
+                            + " that it added and that is gone now.")
     private Moment at;
 
     @Option(

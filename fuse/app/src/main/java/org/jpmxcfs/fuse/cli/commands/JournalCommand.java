@@ -52,7 +52,7 @@ public final class JournalCommand extends CommandGroup {
             hidden = true,
             description = {
                 "Print all entries, oldest first.",
-                "An older form of 'jpmxcfs journal tail --from=INDEX'."
+                "Another form of 'jpmxcfs journal tail --from=INDEX'."
             },
             footer = "  jpmxcfs journal dump --from 1000 --json")
     void dump(

@@ -53,10 +53,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     @Option(
             names = "--since",
             paramLabel = "INDEX|TIME",
-            description =
-                    "Leave out lines of entries up to this index, or what is older: "
-                            + TimeText.FORMS
-                            + ".")
+            description = "Only lines after this entry, or since this time, " + TimeText.EXAMPLES)
     private Moment since;
 
     @Option(
@@ -64,7 +61,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
             paramLabel = "LEVEL",
             converter = PriorityConverter.class,
             description =
-                    "Only what is as urgent as this or more: emerg, alert, crit, err, warning,"
+                    "Only this priority or a higher one: emerg, alert, crit, err, warning,"
                             + " notice, info, debug.")
     private Integer priority;
 

@@ -98,20 +98,21 @@ public final class MountCommand extends PrintingCommand {
             paramLabel = "batch|always",
             defaultValue = "batch",
             description =
-                    "When a change counts as stored: 'always' syncs the disk before each answer,"
-                            + " 'batch' before answers to fsync and within 20 ms for the rest (default:"
+                    "When writes are synced to disk: with 'always' before each call"
+                            + " returns; with 'batch' before fsync returns, and otherwise within 20 ms"
+                            + " (default:"
                             + " ${DEFAULT-VALUE}).")
     private Durability durability;
 
     @Option(
             names = "--sync-window",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             defaultValue = "5s",
             converter = Converters.ToSyncWindow.class,
             description =
-                    "With 'batch', how long a change may wait for its sync if its file was changed less"
-                            + " than a minute before, too (default: ${DEFAULT-VALUE}; the status of HA"
-                            + " services and locks 30 s); 20ms: no longer than any other.")
+                    "With 'batch': how long the sync may wait for a file that is written"
+                            + " again within a minute (default: ${DEFAULT-VALUE}; 30 s for locks and"
+                            + " the status of HA). 20ms turns this off.")
     private Duration syncWindow;
 
     @Option(
@@ -125,15 +126,14 @@ public final class MountCommand extends PrintingCommand {
 
     @Option(
             names = "--flush-delay",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             defaultValue = "1m",
             converter = Converters.ToFlushDelay.class,
             description =
-                    "How long a change may wait in the journal before it reaches config.db, while others"
-                            + " follow it (default: ${DEFAULT-VALUE}). 10 s after the last one, or after this"
-                            + " time if it is shorter, config.db alone holds them all. The status of HA"
-                            + " services and locks may wait ten times as long. 'log' and 'db export' do not"
-                            + " wait.")
+                    "How far config.db may lag behind the journal during continuous changes"
+                            + " (default: ${DEFAULT-VALUE}; ten times that for locks and the status"
+                            + " of HA). It catches up 10 s after the last change, or after this time"
+                            + " if that is shorter. 'log' and 'db export' do not lag.")
     private Duration flushDelay;
 
     @Option(
@@ -167,15 +167,16 @@ public final class MountCommand extends PrintingCommand {
             names = "--at",
             paramLabel = "CHANGE|TIME",
             description =
-                    "Show the past, read-only, beside the live mount: after this change, or at this time: "
-                            + TimeText.FORMS)
+                    "Show the past, read-only, beside the live mount: after this change, or"
+                            + " at this time, "
+                            + TimeText.EXAMPLES)
     private Moment at;
 
     @Option(
             names = "--read-only",
             description =
-                    "Show the tree of the running node here, too, read-only, until this is unmounted or"
-                            + " the node stops; also on a witness or standby.")
+                    "Add a read-only mount of the running node's tree, until it is"
+                            + " unmounted or the node stops; also on a witness or standby.")
     private boolean isReadOnly;
 
     @Option(

@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
         name = "observe",
         description = {
             "Record each change that a running pmxcfs makes.",
-            "history, diff, restore and the other commands then work as with a mount of jpmxcfs."
-                    + " pmxcfs and its files stay as they are."
+            "history, undo and the other commands then work as with a mount of"
+                    + " jpmxcfs. pmxcfs keeps serving the tree."
         },
         footer = {"  jpmxcfs observe --install", "  jpmxcfs observe --install --web --history=90d"})
 public final class ObserveCommand extends PrintingCommand {
@@ -59,14 +59,15 @@ public final class ObserveCommand extends PrintingCommand {
 
     @Option(
             names = "--for",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             description = "Stop after this time, such as 30m, 1h or 7d (default: never).")
     private Duration length;
 
     @Option(
             names = "--install",
             description =
-                    "Install and start the observer as a service. Other options replace its stored ones; it says which go, and asks on a terminal.")
+                    "Install and start the observer as a service. Further options replace"
+                            + " the stored ones; on a terminal, it asks before it removes one.")
     private boolean isInstalling;
 
     @Option(

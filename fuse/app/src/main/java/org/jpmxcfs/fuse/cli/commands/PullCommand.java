@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "Merge the changes of the tree into a git repository.",
             "They become commits with their authors. Proxmox's files are merged by setting, others by line.",
             "A missing or empty directory becomes a repository with the whole history. Secret files,"
-                    + " locks and states of services are left out, and secret settings are masked."
+                    + " locks and runtime state are left out, and secret settings are masked."
                     + " 'jpmxcfs apply' writes what you change there into the tree.",
             "Exit status 0: merged; 1: there are conflicts, or it failed."
         },
@@ -63,7 +63,7 @@ public final class PullCommand extends PrintingCommand {
     @Option(
             names = "--include",
             paramLabel = "PATTERN",
-            description = "Forget a pattern that was given to --exclude; may be repeated.")
+            description = "Remove a pattern that was given to --exclude; may be repeated.")
     private List<String> included = List.of();
 
     @Mixin private NodeDirOption dataDir;

@@ -50,7 +50,7 @@ public final class QueryCommand extends PrintingCommand {
     @Option(
             names = "--at",
             paramLabel = "CHANGE|TIME",
-            description = "As it was after this change, or at this time: " + TimeText.FORMS + ".")
+            description = "As it was after this change, or at this time, " + TimeText.EXAMPLES)
     private Moment at;
 
     @Option(names = "--csv", description = "Print comma-separated values, for a spreadsheet.")

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
         name = "replay",
         hidden = true,
         description = {
-            "Rebuild a past state from the journal, as files or as a database.",
-            "An older form of 'jpmxcfs restore / --at=CHANGE|TIME --into=DIR|FILE.db'."
+            "Rebuild a past tree from the journal, as files or as a database.",
+            "Another form of 'jpmxcfs restore / --at=CHANGE|TIME --into=DIR|FILE.db'."
         },
         footer = {
             "  jpmxcfs replay --to='yesterday 9:00' --into=/root/then",
@@ -34,7 +34,7 @@ public final class ReplayCommand extends PrintingCommand {
             names = "--to",
             paramLabel = "CHANGE|TIME",
             required = true,
-            description = "Up to this change, or this time: " + TimeText.FORMS)
+            description = "Up to this change, or this time, " + TimeText.EXAMPLES)
     private Moment to;
 
     @Option(

@@ -47,7 +47,9 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a past version of a guest, a file or a directory.",
-            "Works also after it was deleted. Shows the difference first, and asks if you have typed the command; a script is not asked. Files created since then are kept unless --exact is given. A guest stays on its node and keeps its snapshots."
+            "Works also after it was deleted. Shows the difference first, and asks"
+                    + " unless a script runs it. A guest stays on its node and keeps its"
+                    + " snapshots."
         },
         footer = {
             "  jpmxcfs restore storage.cfg --at=kqzmtwbr",
@@ -68,18 +70,20 @@ public final class RestoreCommand extends PrintingCommand {
             names = "--at",
             paramLabel = "CHANGE|TIME",
             description =
-                    "The version after this change of 'jpmxcfs history PATH', or at this time: "
-                            + TimeText.FORMS)
+                    "The version after this change of 'jpmxcfs history PATH', or at this time, "
+                            + TimeText.EXAMPLES)
     private Moment at;
 
     @Option(
             names = "--undo",
             paramLabel = "N",
             hidden = true,
-            description = "An older form of 'jpmxcfs undo N PATH'.")
+            description = "Another form of 'jpmxcfs undo N PATH'.")
     private Long undone;
 
-    @Option(names = "--exact", description = "With --at: delete files created since then.")
+    @Option(
+            names = "--exact",
+            description = "With --at: delete files created since then, which otherwise stay.")
     private boolean isExact;
 
     @Option(names = "--dry-run", description = "With --at: only show what would be done.")

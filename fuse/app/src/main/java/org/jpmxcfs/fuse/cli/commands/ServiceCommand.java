@@ -33,10 +33,11 @@ public final class ServiceCommand extends CommandGroup {
     @Command(
             name = "install",
             description = {
-                "Serve /etc/pve by jpmxcfs whenever the system starts, in place of pmxcfs.",
+                "Let jpmxcfs serve /etc/pve at each boot, in place of pmxcfs.",
                 "If pmxcfs runs, switch the node now: show the plan, stop pmxcfs, start jpmxcfs and"
-                        + " check it. If it does not serve, pmxcfs is started again. An observer's"
-                        + " options and history carry over. Otherwise nothing is started.",
+                        + " check it. If the check fails, pmxcfs is started again. An observer's"
+                        + " options and history carry over. If pmxcfs does not run, nothing is"
+                        + " started.",
                 "After an interruption, run it again."
             },
             footer = {
@@ -56,8 +57,7 @@ public final class ServiceCommand extends CommandGroup {
                             names = "--divert",
                             description =
                                     "Make the command pmxcfs run jpmxcfs, by dpkg-divert, so"
-                                            + " that recovery recipes and scripts start it; 'uninstall' gives"
-                                            + " it back.")
+                                            + " that recovery recipes and scripts start it; 'uninstall' reverses that.")
                     boolean diverts,
             @Mixin PlanOptions planning)
             throws IOException {
@@ -112,7 +112,8 @@ public final class ServiceCommand extends CommandGroup {
             description = {
                 "Stop the service, and give /etc/pve back to pmxcfs if that is installed; all data"
                         + " stays.",
-                "If pmxcfs does not serve, jpmxcfs is started again. The observer continues if the"
+                "If pmxcfs fails to serve, jpmxcfs is started again. The observer"
+                        + " continues if the"
                         + " node had one, or if the service has options for it, such as --web. A"
                         + " member of a Raft cluster is refused.",
                 "After an interruption, run it again."
@@ -134,7 +135,7 @@ public final class ServiceCommand extends CommandGroup {
             name = "status",
             description = {
                 "Show whether the service is installed and runs; exit status 0 if it runs, else 1.",
-                "How the daemon itself is doing is shown by 'jpmxcfs status'."
+                "'jpmxcfs status' shows how the daemon is doing."
             },
             footer = "  jpmxcfs service status")
     int status(@Mixin RootOption system, @Mixin JsonOption json) throws IOException {

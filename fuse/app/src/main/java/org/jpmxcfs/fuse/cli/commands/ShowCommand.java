@@ -49,7 +49,7 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
             names = "--at",
             paramLabel = "CHANGE|TIME",
             required = true,
-            description = "After this change, or at this time: " + TimeText.FORMS)
+            description = "After this change, or at this time, " + TimeText.EXAMPLES)
     private Moment at;
 
     @Mixin private JsonOption json;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "status",
-        description = "Show the state of a mount and its daemon, or list all mounts.",
+        description = "Show the status of a mount and its daemon, or list all mounts.",
         footer = {"  jpmxcfs status", "  jpmxcfs status /mnt/pve --watch"})
 public final class StatusCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration LOOK_AGAIN_AFTER = Duration.ofSeconds(2);

@@ -65,7 +65,7 @@ public final class StrayCommand extends CommandGroup {
     @Command(
             name = "take",
             description = {
-                "Copy the files found at a time into the mounted tree.",
+                "Copy the files that were found at TIME into the mounted tree.",
                 "Existing files with another content are kept unless --overwrite is given."
             },
             footer = "  jpmxcfs stray take 2026-11-22T150405Z")
@@ -128,7 +128,7 @@ public final class StrayCommand extends CommandGroup {
 
     @Command(
             name = "drop",
-            description = "Delete the files found at a time.",
+            description = "Delete the files that were found at TIME.",
             footer = "  jpmxcfs stray drop 2026-11-22T150405Z")
     void drop(@Mixin FindOption find, @Mixin JsonOption json) throws IOException {
         int count = find.files().size();

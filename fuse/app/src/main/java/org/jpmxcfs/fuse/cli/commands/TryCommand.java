@@ -32,8 +32,9 @@ import picocli.CommandLine.Parameters;
         name = "try",
         description = {
             "Undo the next changes, unless they are confirmed in time.",
-            "Edit files as usual, with any program, on any node; then run 'jpmxcfs confirm'. Guests' configurations, keys,"
-                    + " locks and states are never undone, nor files that another user has changed."
+            "Edit files as usual, with any program, on any node; then run 'jpmxcfs"
+                    + " confirm'. Guests' configurations, keys, locks and runtime state are"
+                    + " never undone, nor files that another user has changed."
         },
         footer = {
             "  jpmxcfs try",
@@ -50,7 +51,7 @@ public final class TryCommand extends PrintingCommand {
 
     @Option(
             names = "--for",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             defaultValue = "10m",
             description = "How long to wait for the confirmation (default: ${DEFAULT-VALUE}).")
     private Duration length;

@@ -60,8 +60,8 @@ public final class UndoCommand extends PrintingCommand {
             arity = "0..1",
             paramLabel = "CHANGE",
             description =
-                    "A name or a number from 'jpmxcfs history'. A guest or a path in its place lists"
-                            + " the last changes to choose from.")
+                    "A change ID or number from 'jpmxcfs history'. Give a guest or a path"
+                            + " instead to list its last changes.")
     private Optional<String> word = Optional.empty();
 
     @Parameters(
@@ -86,7 +86,8 @@ public final class UndoCommand extends PrintingCommand {
     @Option(
             names = "--since",
             paramLabel = "CHANGE|TIME",
-            description = "With --by: changes after this one, or since " + TimeText.FORMS)
+            description =
+                    "With --by: changes after this one, or since this time, " + TimeText.EXAMPLES)
     private Optional<Moment> since = Optional.empty();
 
     @Option(
@@ -95,13 +96,14 @@ public final class UndoCommand extends PrintingCommand {
             description = "With --by: changes up to this one or this time (default: now).")
     private Optional<Moment> until = Optional.empty();
 
-    @Option(names = "--dry-run", description = "Only show what would be done.")
+    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
     private boolean isDry;
 
     @Option(
             names = "--force",
             description =
-                    "Undo even if that adds a finding, or if a later change uses what it alters.")
+                    "Undo even if that adds a finding of 'jpmxcfs check', or if a later"
+                            + " change uses what it alters.")
     private boolean isForced;
 
     @Option(

@@ -53,8 +53,10 @@ import picocli.CommandLine.Parameters;
         description = {
             "Print new changes, until interrupted.",
             "Each is printed as by 'jpmxcfs history', two seconds after its last step.",
-            "To continue later, give the index of the last line plus one as --from.",
-            "--steps, --json and --exec follow the steps of files. A member of a cluster shows a step as soon as its own journal has it. If the"
+            "To continue later, give --from the number of the last line plus one.",
+            "With --steps, --json or --exec it reports each step of a file instead."
+                    + " A member of a cluster shows a step as soon as its own journal has it."
+                    + " If the"
                     + " step is lost in an election, watch ends with a message."
         },
         footer = {
@@ -75,8 +77,8 @@ public final class WatchCommand extends PrintingCommand {
             paramLabel = "PATH-GLOB",
             arity = "0..1",
             description =
-                    "Only paths that match this pattern, or are below a match: in the tree, or below a"
-                            + " mount point.")
+                    "Only paths that match this pattern, or are below a match. It may begin"
+                            + " with the mount point.")
     private String glob;
 
     @Option(
@@ -97,8 +99,9 @@ public final class WatchCommand extends PrintingCommand {
     @Option(
             names = "--batch",
             description =
-                    "With --exec: run it once for all changes that came during the run before: JPMXCFS_COUNT of"
-                            + " them, one a line of its input.")
+                    "With --exec: run it once for all changes that arrived during the"
+                            + " previous run. Its input has a line for each; JPMXCFS_COUNT is their"
+                            + " number.")
     private boolean isForBatches;
 
     @Mixin private ChangeOptions which;

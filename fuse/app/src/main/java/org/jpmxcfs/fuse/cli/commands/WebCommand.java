@@ -81,7 +81,7 @@ public final class WebCommand extends PrintingCommand {
         @Command(
                 name = "add",
                 description = {
-                    "Print a token by which a program can use /api/v1 of all nodes.",
+                    "Create and print a token with which a program can use /api/v1 of all nodes.",
                     "The tree keeps only a hash of it: it cannot be shown again."
                 },
                 footer = "  jpmxcfs web token add backup --read-only --valid=30d")
@@ -91,7 +91,7 @@ public final class WebCommand extends PrintingCommand {
                         boolean isReadOnly,
                 @Option(
                                 names = "--valid",
-                                paramLabel = "TIME",
+                                paramLabel = "DURATION",
                                 description =
                                         "Period of validity: 30m, 1h, 7d; up to 30d (default: until"
                                                 + " removed).")

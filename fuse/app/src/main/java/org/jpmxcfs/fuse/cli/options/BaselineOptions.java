@@ -25,10 +25,9 @@ public final class BaselineOptions {
             paramLabel = "PATH",
             split = ",",
             description =
-                    "Only these files and directories of the tree, with commas in between (default:"
-                            + " all). Guests' configurations and unknown files that Proxmox writes"
-                            + " are left out unless they are named here; keys, locks and the states"
-                            + " of services always are.")
+                    "Only these files and directories (default: all). Guests'"
+                            + " configurations, and unknown files that Proxmox writes, count only if"
+                            + " you name them here. Keys, locks and runtime state never do.")
     private List<String> only = List.of();
 
     @Mixin private TreeMountOption mount;

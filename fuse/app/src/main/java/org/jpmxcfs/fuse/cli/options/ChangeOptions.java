@@ -7,19 +7,21 @@ import picocli.CommandLine.Option;
 
 /** Which changes a command shows, and in what detail. */
 public final class ChangeOptions {
-    @Option(names = "--steps", description = "Show each entry that a program made, with sizes.")
+    @Option(names = "--steps", description = "Show each entry of the journal, with sizes.")
     private boolean isBySteps;
 
     @Option(
             names = "--all",
-            description = "Also show locks, states that services write, and files of editors.")
+            description =
+                    "Also show locks, runtime state such as that of HA, and editors'"
+                            + " temporary files.")
     private boolean isAll;
 
     @Option(
             names = "--oneline",
             description =
-                    "One line for each change. This is the default for people; programs otherwise"
-                            + " get all steps of all files.")
+                    "In output for programs: one line for each save, instead of each step"
+                            + " of all files. The table always has one for each change.")
     private boolean isByChange;
 
     /** Whether steps are shown in place of whole changes. */

@@ -20,8 +20,8 @@ import org.jpmxcfs.fuse.status.ViewProgress;
 public final class NodeHistory {
     /** For the help of an argument that names a guest or a path. */
     public static final String FORMS =
-            "The id or name of a guest; or a file or directory, by its path in the tree, such as"
-                    + " storage.cfg, or below a mount point";
+            "The id or name of a guest; or a file or directory, such as storage.cfg"
+                    + " or /etc/pve/storage.cfg";
 
     private NodeHistory() {}
 

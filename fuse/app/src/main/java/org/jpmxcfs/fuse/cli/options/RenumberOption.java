@@ -25,7 +25,8 @@ public final class RenumberOption {
             split = ",",
             converter = ToPair.class,
             description =
-                    "Give guest ID another id, with all that refers to it. Disks keep their names.")
+                    "Give guest ID another id, also in all references to it. Disks keep"
+                            + " their names.")
     private List<Map.Entry<Long, Long>> pairs = List.of();
 
     private static final class ToPair implements ITypeConverter<Map.Entry<Long, Long>> {

@@ -14,8 +14,8 @@ public final class ServiceOptions {
             names = "--history",
             paramLabel = "LIMITS",
             description =
-                    "How much of the past to keep: an age, a size of the journal or both; older changes"
-                            + " are dropped. A limit that is not named keeps its default"
+                    "How much history to keep: an age, a size of the journal, or both. A"
+                            + " limit that you omit keeps its default"
                             + " (default: 365d,4GiB, but more than 1GiB only while a tenth of the disk"
                             + " stays free).")
     private History history = History.DEFAULT;
@@ -24,8 +24,8 @@ public final class ServiceOptions {
             names = "--metrics",
             paramLabel = "ADDRESS:PORT",
             description =
-                    "Serve /metrics for Prometheus and /health over HTTP; a PORT alone is one of"
-                            + " 127.0.0.1 (default: off).")
+                    "Serve /metrics for Prometheus and /health over HTTP; with only a PORT,"
+                            + " on 127.0.0.1 (default: off).")
     private InetSocketAddress metrics;
 
     @Option(
@@ -34,9 +34,9 @@ public final class ServiceOptions {
             arity = "0..1",
             preprocessor = Converters.AttachedValue.class,
             description =
-                    "Serve a web UI with members, tree and history; 'jpmxcfs web' prints the link to log"
-                            + " in. Without =ADDRESS:PORT on 127.0.0.1:5411; anything but loopback"
-                            + " uses TLS (default: off).")
+                    "Serve the web UI, on 127.0.0.1:5411 unless you name an address. Except"
+                            + " on loopback, it uses TLS. 'jpmxcfs web' prints the link to log in"
+                            + " (default: off).")
     private InetSocketAddress web;
 
     @Option(
@@ -52,9 +52,9 @@ public final class ServiceOptions {
             paramLabel = "syslog[:SOCKET]",
             converter = Converters.ToLogSocket.class,
             description =
-                    "Report each change by this node's clients, or beside pmxcfs by those of all nodes,"
-                            + " to the log server of this machine, at /dev/log or another socket: who"
-                            + " changed which file and which settings, with secrets masked (default: off).")
+                    "Send a syslog message for each change to /dev/log or SOCKET, with"
+                            + " secrets masked. An observer reports the changes of all nodes, a mount"
+                            + " those made on its node (default: off).")
     private Path auditSocket;
 
     @Option(

@@ -18,7 +18,7 @@ import org.jpmxcfs.log.util.UserException;
  */
 public record TreePath(String name, LiveMount mount) {
     public static final String FORMS =
-            "File or directory: its path in the tree, such as storage.cfg, or below a mount point";
+            "A file or directory, such as storage.cfg or /etc/pve/storage.cfg";
 
     /** Resolves an argument. An absolute path must be below a mount. */
     public static TreePath of(String text) throws UserException {

@@ -136,7 +136,7 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "invite",
             description = {
-                "Print a token by which one more node can join the cluster, once.",
+                "Print a token with which one more node can join the cluster, once.",
                 "Run it on a mounted member. The token lets any machine join as that node: "
                         + "treat it like a password.",
                 "A witness lets two nodes survive the loss of one. It can be any Linux machine with"
@@ -158,7 +158,7 @@ public final class ClusterCommand extends CommandGroup {
 
         @Option(
                 names = "--valid",
-                paramLabel = "TIME",
+                paramLabel = "DURATION",
                 defaultValue = "1h",
                 description =
                         "Period of validity: 30m, 1h, 7d; up to 30d (default: ${DEFAULT-VALUE}).")
@@ -272,7 +272,8 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "leave",
             description = {
-                "Take this member out of its cluster, to join again; it keeps the tree.",
+                "Take this member out of its cluster so that it can join again; it"
+                        + " keeps the tree.",
                 "To let a node serve alone permanently, use 'jpmxcfs node separate'.",
                 "Stop the service first. Afterwards, remove the node on another member with 'jpmxcfs "
                         + "cluster remove'."
@@ -288,8 +289,8 @@ public final class ClusterCommand extends CommandGroup {
             @Option(
                             names = "--purge",
                             description =
-                                    "Delete the files of all other nodes and their guests, and what"
-                                            + " other files say of them.")
+                                    "Delete the files of all other nodes and their guests, and the"
+                                            + " references to them in other files.")
                     boolean purge,
             @Mixin DataDirOption dataDir,
             @Mixin NodeNameOption node,
@@ -326,7 +327,8 @@ public final class ClusterCommand extends CommandGroup {
             name = "recover",
             description = {
                 "Create a new cluster from this member after a majority was lost permanently.",
-                "Stop the service first. Use the survivor with the longest journal; the other"
+                "Stop the service first. Use the surviving member with the longest"
+                        + " journal; the other"
                         + " nodes then join as new members."
             },
             footer = "  jpmxcfs cluster recover --force-new-cluster")

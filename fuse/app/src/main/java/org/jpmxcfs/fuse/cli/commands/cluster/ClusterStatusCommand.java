@@ -57,7 +57,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
             names = "--verify",
             description =
                     "Compare names, attributes and contents of all files on all members that are"
-                            + " online: each computes a SHA-256 over its state as of the same entry.")
+                            + " online: each computes a SHA-256 over its tree at the same entry.")
     private boolean verify;
 
     @Override

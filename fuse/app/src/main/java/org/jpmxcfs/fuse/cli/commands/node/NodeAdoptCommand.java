@@ -56,8 +56,8 @@ final class NodeAdoptCommand extends PrintingCommand {
             names = "--at",
             paramLabel = "INDEX|TIME",
             description =
-                    "Take them from the history after this entry, or at this time: "
-                            + TimeText.FORMS)
+                    "Take them from the history after this entry, or at this time, "
+                            + TimeText.EXAMPLES)
     private Moment at;
 
     @Mixin private RenumberOption renumber;
@@ -71,7 +71,7 @@ final class NodeAdoptCommand extends PrintingCommand {
 
     @Option(
             names = "--forget",
-            description = "Bring none, and forget that guests are still to come after a join.")
+            description = "Import none, and stop waiting for the guests of an earlier join.")
     private boolean isForgotten;
 
     @Mixin private TreeMountOption mountOption;

@@ -121,7 +121,7 @@ final class NodeBackupCommand extends PrintingCommand {
 
     @Option(
             names = "--warn-after",
-            paramLabel = "TIME",
+            paramLabel = "DURATION",
             defaultValue = "2d",
             description =
                     "With --to or --exec: 'jpmxcfs health' warns when the last good backup is older"

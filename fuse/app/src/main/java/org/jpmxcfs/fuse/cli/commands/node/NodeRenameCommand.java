@@ -46,7 +46,7 @@ final class NodeRenameCommand extends PrintingCommand {
     @Parameters(index = "0", paramLabel = "OLD", description = "Present name of this node.")
     private String from;
 
-    @Parameters(index = "1", paramLabel = "NEW", description = "Its next name.")
+    @Parameters(index = "1", paramLabel = "NEW", description = "Its new name.")
     private String to;
 
     @Mixin private PlanOptions options;

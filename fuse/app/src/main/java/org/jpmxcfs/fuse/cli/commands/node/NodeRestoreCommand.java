@@ -86,7 +86,8 @@ final class NodeRestoreCommand extends PrintingCommand {
             names = "--new-cluster",
             paramLabel = "NAME",
             description = {
-                "All nodes of the cluster are lost: begin a new one with this node and the tree of"
+                "If all nodes of the cluster are lost: begin a new one with this node"
+                        + " and the tree of"
                         + " the archive.",
                 "The other nodes then join it as new ones. Never use it while another node of the"
                         + " old cluster may still run."
