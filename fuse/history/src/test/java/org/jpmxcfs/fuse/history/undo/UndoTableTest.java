@@ -142,7 +142,7 @@ class UndoTableTest {
         verdicts.put("removed (with a secret)", verdict(new Event.Removed(), "", secret));
         verdicts.put("destroyed (with a secret)", verdict(new Event.Destroyed(), "", secret));
         verdicts.put("file changed (of secrets)", verdict(change, "priv/tfa.cfg"));
-        verdicts.put("file changed (a state)", verdict(change, "sdn/pve-ipam-state.json"));
+        verdicts.put("file changed (runtime state)", verdict(change, "sdn/pve-ipam-state.json"));
         return verdicts;
     }
 
