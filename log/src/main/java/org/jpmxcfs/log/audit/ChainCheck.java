@@ -189,7 +189,7 @@ public final class ChainCheck implements AutoCloseable {
         Map.Entry<Long, String> newest = known.lastEntry();
         if (newest != null && newest.getKey() > Math.max(covering.lastIndex(), replacedIndex)) {
             throw new Misfit(
-                    "entry %d is known elsewhere, but the journal's chain ends at entry %d",
+                    "entry %d is known elsewhere, but the hash chain ends at entry %d",
                     newest.getKey(), covering.lastIndex());
         }
     }
@@ -238,7 +238,7 @@ public final class ChainCheck implements AutoCloseable {
         }
         if (!Arrays.equals(hash, block.hash())) {
             throw new Misfit(
-                    "entries %d to %d are not all as they were written",
+                    "some of the entries %d to %d were altered after they were written",
                     block.firstIndex(), block.lastIndex());
         }
         if (differing != null) {
@@ -254,7 +254,7 @@ public final class ChainCheck implements AutoCloseable {
         }
         if (!Arrays.equals(hashes.seal(previous, entry), link.seal())) {
             throw new Misfit(
-                    "entries %d to %d are not all as a redaction left them",
+                    "some of the entries %d to %d were altered after their redaction",
                     block.firstIndex(), entry.index());
         }
         removedTextIndexes.add(entry.index());

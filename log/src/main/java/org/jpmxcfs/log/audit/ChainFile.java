@@ -92,7 +92,7 @@ final class ChainFile {
         if (in.remaining() < HEADER_BYTES || in.getInt() != MAGIC || in.getInt() != FORMAT) {
             throw new IOException(
                     path
-                            + " is no chain of hashes that this version can read; move it away to"
+                            + " is no hash chain that this version can read; move it away to"
                             + " begin a new one");
         }
         UUID journal = new UUID(in.getLong(), in.getLong());

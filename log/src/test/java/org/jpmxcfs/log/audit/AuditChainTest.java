@@ -95,7 +95,7 @@ class AuditChainTest {
         write();
         forge(entry -> entry.index() == SECRET_INDEX ? secret(SECRET_INDEX, "lion!") : entry);
         String fault = verify().fault().orElseThrow();
-        assertTrue(fault.contains("not all as they were written"), fault);
+        assertTrue(fault.contains("altered after they were written"), fault);
     }
 
     @Test
@@ -181,7 +181,7 @@ class AuditChainTest {
         }
         forge(entry -> entry.index() == SECRET_INDEX ? secret(SECRET_INDEX, "lion!") : entry);
         // then
-        assertTrue(verify().fault().orElseThrow().contains("not all as they were written"));
+        assertTrue(verify().fault().orElseThrow().contains("altered after they were written"));
         deleteChain();
         try (ChronicleJournal journal = open()) {
             advance(journal);
@@ -290,7 +290,7 @@ class AuditChainTest {
                         entry.index() == SECRET_INDEX
                                 ? removal.apply(secret(SECRET_INDEX, "lion!"))
                                 : entry);
-        assertTrue(verify().fault().orElseThrow().contains("not all as a redaction left them"));
+        assertTrue(verify().fault().orElseThrow().contains("altered after their redaction"));
         try (ChronicleJournal journal = open()) {
             advance(journal).removeContents(journal, secret);
         }

@@ -85,7 +85,7 @@ public final class DatabaseRebuild {
                 UUID owner = hasBase ? store.position().journalId().orElse(null) : journalId;
                 if (!journalId.equals(owner)) {
                     throw mismatch(
-                            "the state to begin with does not belong to the journal beside it; see 'jpmxcfs db check'");
+                            "the base database does not belong to the journal beside it; see 'jpmxcfs db check'");
                 }
                 reached = replay(store, index, progress);
             }
@@ -106,7 +106,7 @@ public final class DatabaseRebuild {
         long end = index < 0 ? Math.max(start, entries.lastIndex()) : index;
         if (start > end || entries.firstIndex() > start + 1) {
             throw mismatch(
-                    "the state of entry %s cannot be rebuilt from the state of entry %s and a journal that begins at entry %s"
+                    "the tree as of entry %s cannot be rebuilt from that of entry %s and a journal that begins at entry %s"
                             .formatted(end, start, entries.firstIndex()));
         }
         TreeLoader loader = new TreeLoader();

@@ -69,7 +69,7 @@ public final class Timeline implements AutoCloseable {
             long last = entries.lastIndex();
             if (entries.firstIndex() > reached + 1 || last < reached) {
                 throw new UserException(
-                        "the journal holds entries %d to %d, which do not follow entry %d of %s: nothing before the present state can be told"
+                        "the journal holds entries %d to %d, which do not follow entry %d of %s: only the present tree is known"
                                 .formatted(entries.firstIndex(), last, reached, baseFile));
             }
             HistoryIndex historyIndex =
@@ -131,7 +131,7 @@ public final class Timeline implements AutoCloseable {
         long found = times.find(timeMillis, future, lastIndex);
         if (found <= baseIndex) {
             throw new UserException(
-                    "%s: give a later time, or %d for its oldest state"
+                    "%s: give a later time, or %d for its oldest entry"
                             .formatted(describeBeginning(), baseIndex));
         }
         return found;

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.WorkBudget;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.OpenTransfer;
@@ -25,9 +26,10 @@ public record TransferSummary(
     /** Sizes of the node at a path; {@link PathChange#ABSENT} if there is none. */
     public record Sizes(int before, int after) {}
 
-    /** A summary in one line, such as {@code taken from config.db: 2 put, 1 removed}. */
+    /** A summary in one line, such as {@code copied from node 2: 2 paths written, 1 removed}. */
     public String text(NodeNames nodes) {
-        return "%s: %d put, %d removed%s".formatted(source(nodes), put, removed, reason());
+        return "%s: %s written, %d removed"
+                .formatted(cause(nodes), Plural.of(put, "path"), removed);
     }
 
     /** The same without the counts of rows, which include those of locks and states. */
@@ -37,15 +39,15 @@ public record TransferSummary(
 
     private String source(NodeNames nodes) {
         return switch (begun.source()) {
-            case NODE -> "state of node " + nodes.of(begun.node()) + " taken over";
-            case DATABASE -> "taken from config.db";
+            case NODE -> "copied from node " + nodes.of(begun.node());
+            case DATABASE -> "loaded from config.db";
         };
     }
 
     private String reason() {
         boolean isExplained =
                 begun.source() == Transfer.Source.DATABASE && !begun.reason().isEmpty();
-        return isExplained ? "; " + Names.toText(begun.reason()) : "";
+        return isExplained ? " (" + Names.toText(begun.reason()) + ")" : "";
     }
 
     /** The changed paths that hold configuration, in order. */

@@ -30,7 +30,7 @@ class TransferSummaryTest {
         List<PathChange> steps = steps("");
         PathChange last = steps.get(steps.size() - 1);
         assertEquals(5, steps.size());
-        assertEquals("state of node 2 taken over: 3 put, 0 removed", text(last));
+        assertEquals("copied from node 2: 3 paths written, 0 removed", text(last));
         assertEquals("", last.path());
         assertEquals(List.of("1 create a -1->0", "2 write a 0->4", "10 takeover a 4->6"), of("a"));
         assertEquals(
@@ -52,7 +52,7 @@ class TransferSummaryTest {
         // then
         List<PathChange> steps = steps("a");
         assertEquals(
-                "taken from config.db: 2 put, 0 removed; for a test",
+                "loaded from config.db (for a test): 2 paths written, 0 removed",
                 text(steps.get(steps.size() - 1)));
     }
 

@@ -184,7 +184,7 @@ class AuditTrailTest {
             Files.writeString(chain, "x");
             // when, then
             trail.run();
-            assertTrue(trail.trouble().contains("is no chain of hashes"), trail.trouble());
+            assertTrue(trail.trouble().contains("is no hash chain"), trail.trouble());
             Files.delete(chain);
             trail.run();
             assertEquals("", trail.trouble());
@@ -313,8 +313,8 @@ class AuditTrailTest {
         String unknown = CommandRun.of("audit", "verify", dataDir.toString()).out();
         // then
         assertTrue(out.contains(" to " + last + "\n"), out);
-        assertTrue(out.contains("Entries after " + older + " are as they were written"), out);
-        assertFalse(unknown.contains("as they were written"), unknown);
+        assertTrue(out.contains("Entries up to " + older + " are unaltered since then"), out);
+        assertFalse(unknown.contains("since they were written"), unknown);
     }
 
     private static void redactUnchecked(AuditTrail trail) {

@@ -105,7 +105,8 @@ class DbCommandTest {
                 assertTrue(hasRow(copy, "late"), command);
             }
             CommandRun check = CommandRun.of("db", "check", database.toString());
-            assertTrue(check.out().contains("not as jpmxcfs wrote it last"), check::toString);
+            assertTrue(
+                    check.out().contains("changed since jpmxcfs last wrote it"), check::toString);
             CommandRun over = db("export", database.toString());
             assertTrue(over.err().contains("of a running daemon"), over::toString);
         } finally {
@@ -326,10 +327,12 @@ class DbCommandTest {
         assertEquals(0, run.status(), run.err());
         assertEquals(
                 edited
-                        + ": 1 changed, 0 came, 0 went; taken over as entries 2 to 4. To undo it:"
+                        + ": 1 changed, 0 added, 0 removed; recorded as entries 2 to 4. To undo it:"
                         + " 'jpmxcfs restore / --at=1 --exact'.\n",
                 run.out());
-        assertTrue(history(node, ".").contains("taken from config.db: 1 put, 0 removed"));
+        assertTrue(
+                history(node, ".")
+                        .contains("config.db (imported by hand): 1 path written, 0 removed"));
         assertTrue(history(node, "a").contains("create"));
         assertEquals(0, CommandRun.of("db", "check", "--data-dir", node.toString()).status());
     }
@@ -354,9 +357,9 @@ class DbCommandTest {
                         database.toString());
 
         // then
-        assertTrue(check.out().contains("not as jpmxcfs wrote it last"), check.out());
+        assertTrue(check.out().contains("changed since jpmxcfs last wrote it"), check.out());
         assertEquals(0, run.status(), run.err());
-        assertTrue(run.out().contains("1 changed, 0 came, 0 went"), run.out());
+        assertTrue(run.out().contains("1 changed, 0 added, 0 removed"), run.out());
         assertTrue(history(node, "c").contains("takeover"));
     }
 
@@ -375,9 +378,9 @@ class DbCommandTest {
 
         // then
         assertEquals(1, failed.status());
-        assertTrue(failed.err().contains("status 3: nothing was taken over"), failed.err());
+        assertTrue(failed.err().contains("status 3: nothing was imported"), failed.err());
         assertEquals(0, done.status(), done.err());
-        assertTrue(done.out().contains("0 changed, 0 came, 1 went"), done.out());
+        assertTrue(done.out().contains("0 changed, 0 added, 1 removed"), done.out());
         assertEquals(1, missing.status());
         assertTrue(missing.err().contains("apt install sqlite3"), missing.err());
         assertFalse(Files.exists(node.resolve("config.db.editing")));

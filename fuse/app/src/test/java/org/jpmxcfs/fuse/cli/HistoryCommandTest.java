@@ -481,7 +481,7 @@ class HistoryCommandTest {
         CommandRun run = run("replay", "--to=9", "--into=" + into);
 
         // then
-        assertEquals(new CommandRun(0, into + ": the state after entry 9\n", ""), run);
+        assertEquals(new CommandRun(0, into + ": written, with the tree as of entry 9\n", ""), run);
         Path file = into.resolve(ON_A);
         assertEquals("cores: 2\nmemory: 512\n", Files.readString(file));
         assertEquals(START_MILLIS + 9 * 60_000, Files.getLastModifiedTime(file).toMillis());
@@ -500,7 +500,7 @@ class HistoryCommandTest {
         CommandRun run = run("replay", "--to=2024-11-22T15:09:00Z", "--into=" + into);
 
         // then
-        assertEquals(new CommandRun(0, into + ": the state after entry 9\n", ""), run);
+        assertEquals(new CommandRun(0, into + ": written, with the tree as of entry 9\n", ""), run);
         CommandRun check = CommandRun.of("db", "check", "--data-dir", dir.toString());
         assertEquals(0, check.status(), check::toString);
     }
@@ -512,7 +512,7 @@ class HistoryCommandTest {
         CommandRun run = run("restore", "/", "--at=9", "--into=" + into);
 
         // then
-        assertEquals(new CommandRun(0, into + ": as after entry 9\n", ""), run);
+        assertEquals(new CommandRun(0, into + ": written, as of entry 9\n", ""), run);
         assertEquals(into + ": intact\n", CommandRun.of("db", "check", into.toString()).out());
         try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + into);
                 Statement query = database.createStatement();
@@ -558,7 +558,9 @@ class HistoryCommandTest {
                 tooOld.matches(".*begins at [\\d: -]{19}: give a later time, or 0 .*\n"), tooOld);
         assertEquals(0, run("diff", ON_A, "--from=0").status());
         assertTrue(
-                run("history", "nothing").err().contains("has no guest, path, object or change"));
+                run("history", "nothing")
+                        .err()
+                        .contains("has no such guest, path, object or change"));
         assertTrue(run("history", "/nothing").err().contains("is not below a mount"));
         assertTrue(run("diff", ON_A, "--from=9", "--to=8").err().contains("swap the two"));
         CommandRun noTime = run("show", ON_A, "--at=soon");
@@ -592,7 +594,7 @@ class HistoryCommandTest {
         watchUntil(() -> seen.toString().lines().count() > 2, seen, "nodes");
 
         assertTrue(
-                seen.toString().matches("(?s)CHANGE +NAME +TIME +BY +OBJECT +WHAT\n.*"),
+                seen.toString().matches("(?s)CHANGE +ID +TIME +BY +OBJECT +WHAT\n.*"),
                 seen::toString);
         assertTrue(seen.toString().matches("(?s).* vm 100 +file moved a -> b\n.*"), seen::toString);
     }
@@ -615,7 +617,9 @@ class HistoryCommandTest {
         assertEquals("7 create\n8 write vim\n9 write\n10 rename\n", Files.readString(ran));
         assertTrue(
                 seen.toString()
-                        .startsWith("jpmxcfs: the command ended with 1 at entry 7 (create " + ON_A),
+                        .startsWith(
+                                "jpmxcfs: the command exited with status 1 at entry 7 (create "
+                                        + ON_A),
                 seen::toString);
     }
 

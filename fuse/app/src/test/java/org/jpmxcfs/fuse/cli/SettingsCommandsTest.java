@@ -59,7 +59,7 @@ class SettingsCommandsTest {
     void shouldListTheChangesOfAGuestWithoutLocksAndWithWholeNames() {
         assertEquals(
                 """
-                CHANGE  NAME      TIME        BY                        OBJECT     WHAT
+                CHANGE  ID        TIME        BY                        OBJECT     WHAT
                      6  jwsqgtgg  2024-11-22  terraform@pve!production  vm 103 db  created on node1
                     15  fkgzjrpn  2024-11-22  ops@pve                   vm 103 db  memory 4096 -> 512, net0 bridge vmbr1 -> vmbr2
                     24  jjjzpxkb  2024-11-22  ops@pve                   vm 103 db  migrated node1 -> node2
@@ -153,7 +153,7 @@ class SettingsCommandsTest {
     void shouldBlameEachSetting() throws IOException {
         assertEquals(
                 """
-                CHANGE  NAME      TIME        BY                        SETTING      VALUE
+                CHANGE  ID        TIME        BY                        SETTING      VALUE
                      6  jwsqgtgg  2024-11-22  terraform@pve!production  cipassword   **********
                      6  jwsqgtgg  2024-11-22  terraform@pve!production  description  =HYPERLINK("x")
                     21  ftbnrjjm  2024-11-22  ops@pve                   lock         backup

@@ -219,7 +219,7 @@ class TabGapsTest {
         assertTrue(
                 lines.get(2)
                         .matches(
-                                ".* unknown +unknown +history +not recorded from .*; state of node 2 taken over"),
+                                ".* unknown +unknown +history +not recorded from .*; copied from node 2"),
                 lines::toString);
         assertTrue(
                 lines.get(3).matches(".* unknown +unknown +vm 100 +cores 0 -> 1"), lines::toString);
@@ -264,7 +264,8 @@ class TabGapsTest {
         assertEquals(1, gaps.size(), gaps::toString);
         assertTrue(gaps.get(0).contains("not recorded from "), gaps::toString);
         assertEquals(
-                gaps, history().out().lines().filter(line -> line.contains("taken over")).toList());
+                gaps,
+                history().out().lines().filter(line -> line.contains("copied from node")).toList());
     }
 
     private CommandRun history(String... options) {

@@ -69,7 +69,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                     this::advanceAll,
                     (reason, failure) ->
                             LOG.warn(
-                                    "the audit trail does not continue, trying again: {}",
+                                    "the hash chain cannot be extended, trying again: {}",
                                     reason,
                                     failure));
 
@@ -338,7 +338,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                 known.save();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the audit trail lacks the last entries: {}", FailureText.of(e));
+            LOG.warn("the hash chain lacks the last entries: {}", FailureText.of(e));
         }
     }
 }

@@ -59,7 +59,7 @@ public final class DatabaseImport {
                             ? ""
                             : " It lacks %s of the journal: see 'jpmxcfs history --superseded'."
                                     .formatted(Plural.of(supersededCount, "change"));
-            return "%d changed, %d came, %d went; taken over as entries %d to %d. %s.%s"
+            return "%d changed, %d added, %d removed; recorded as entries %d to %d. %s.%s"
                     .formatted(
                             difference.changedCount(),
                             difference.addedCount(),

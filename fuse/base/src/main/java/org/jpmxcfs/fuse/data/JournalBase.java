@@ -42,14 +42,14 @@ final class JournalBase {
             }
             // Retention gives the base up on a full disk, and writes it again.
             return Optional.of(
-                    "%s, the state that the journal begins with, was %s. There is no history until the disk has space for it."
+                    "%s, the tree that the journal begins with, was %s. There is no history until the disk has space for it."
                             .formatted(data.base(), trouble));
         }
         if (isNew) {
             return Optional.empty();
         }
         return Optional.of(
-                "%s, the state that the journal begins with, was %s. It now holds the state as of entry %d; what was before cannot be shown any more.%s"
+                "%s, the tree that the journal begins with, was %s. It now holds the tree as of entry %d; what was before cannot be shown any more.%s"
                         .formatted(
                                 data.base(),
                                 trouble,

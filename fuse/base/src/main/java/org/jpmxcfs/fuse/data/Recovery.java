@@ -163,7 +163,7 @@ public final class Recovery {
                     case BAD_ROWS -> " was damaged: rows were not as they had been written";
                     default ->
                             " was changed by another program, and this node is a member of a cluster,"
-                                    + " whose order decides";
+                                    + " which must have the same tree as the others";
                 };
     }
 
@@ -188,7 +188,7 @@ public final class Recovery {
                 long common = commonVersion(found, wanted, last.journal().id());
                 done =
                         new DatabaseImport(last.journal(), last.materializer(), clock)
-                                .importTree(wanted, common, "found at a start");
+                                .importTree(wanted, common, "changed while jpmxcfs was stopped");
             }
             if (done.difference().isEmpty() && leftOut.isEmpty()) {
                 // As after an observer, whose journal has the same tree: nothing is worth a copy.
@@ -212,7 +212,7 @@ public final class Recovery {
         } catch (IOException e) {
             throw new StoreException(
                     StoreException.Reason.CHANGED,
-                    "%s was changed by another program, and what it changed cannot be told, since the state before it cannot be rebuilt from the journal (%s); to start from it as it is, run %s"
+                    "%s was changed by another program, and the difference is unknown, since the previous tree cannot be rebuilt from the journal (%s); to start from it as it is, run %s"
                             .formatted(
                                     data.database(),
                                     e.getMessage(),
@@ -257,7 +257,7 @@ public final class Recovery {
             }
             if (last > 0 || before.nodeCount() > 1 || conf.isPresent()) {
                 new DatabaseImport(former.journal(), former.materializer(), clock)
-                        .importTree(wanted, 0, "new tree, because config.db was missing");
+                        .importTree(wanted, 0, "it was missing, so the tree is new");
             }
         }
         exchange();
@@ -339,7 +339,7 @@ public final class Recovery {
                         .orElse("");
         String others = opening().putAside(data.journal(), data.base());
         notices.accept(
-                "%s. This member of a cluster takes the state of another member; what was there is kept as %s%s."
+                "%s. This member of a cluster copies the tree of another member; its own files are kept as %s%s."
                         .formatted(loss.fault(), database, others));
     }
 }

@@ -196,7 +196,7 @@ public final class Retention implements AutoCloseable {
         if (isRead) {
             warn(
                     reader.map(Retention::remedy)
-                            .orElse("they are read, for example by an open page of this node"));
+                            .orElse("they are read, for example by an open web UI of this node"));
         }
         if (first <= before) {
             return false;
@@ -486,7 +486,7 @@ public final class Retention implements AutoCloseable {
                 materializer.baseLock().unlock();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("the index of the history was not brought on", e);
+            LOG.debug("the index of the history was not extended", e);
             return false;
         }
     }
@@ -516,7 +516,7 @@ public final class Retention implements AutoCloseable {
     }
 
     private static String remedy(String process) {
-        return "process %s reads them; end it, or unmount the past state that 'jpmxcfs status' lists for it"
+        return "process %s reads them; end it, or unmount the past tree that 'jpmxcfs status' lists for it"
                 .formatted(process);
     }
 

@@ -200,12 +200,12 @@ public final class StoppedNode implements AutoCloseable {
         try (DatabaseReader edited = DatabaseReader.openEdited(database)) {
             DatabaseImport.Result done =
                     new DatabaseImport(journal, materializer, Clock.systemUTC())
-                            .importTree(edited.loadEdited(lines), 0, "taken over by hand");
+                            .importTree(edited.loadEdited(lines), 0, "imported by hand");
             boolean isNothing = done.difference().isEmpty();
             lines.set(
                     0,
                     isNothing
-                            ? "no row differs: nothing was taken over"
+                            ? "no row differs: nothing was imported"
                             : done.text(tree().find(CorosyncConf.PATH) != null));
         }
         return lines;

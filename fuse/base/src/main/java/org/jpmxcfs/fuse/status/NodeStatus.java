@@ -232,7 +232,7 @@ public record NodeStatus(
                             add(notes, "", cluster.fencingRisk());
                         });
         if (journal != null) {
-            add(notes, "the audit trail does not continue: ", journal.auditTrouble);
+            add(notes, "the hash chain cannot be extended: ", journal.auditTrouble);
             add(notes, "old entries cannot be deleted: ", journal.retentionTrouble);
             add(notes, "", journal.historyLoss);
             add(notes, "the view of the history is not up to date: ", journal.viewTrouble);

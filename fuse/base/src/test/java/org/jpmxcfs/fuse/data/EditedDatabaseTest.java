@@ -72,7 +72,7 @@ class EditedDatabaseTest {
 
         // then
         try (StoredNode node = open()) {
-            assertTaken(node, "1 changed, 0 came, 1 went", before);
+            assertTaken(node, "1 changed, 0 added, 1 removed", before);
             assertEquals("dir: local", node.read("storage.cfg"));
             assertNull(node.materializer.tree().find("later.cfg"));
             assertEquals("x", readAt(node, before, "later.cfg"));
@@ -137,7 +137,7 @@ class EditedDatabaseTest {
         // then
         try (StoredNode node = open()) {
             Tree tree = node.materializer.tree();
-            assertTaken(node, "2 changed, 1 came, 0 went", before);
+            assertTaken(node, "2 changed, 1 added, 0 removed", before);
             assertEquals("dir: edited", StoredNode.read(tree, "storage.cfg"));
             assertEquals("hi", StoredNode.read(tree, "new.cfg"));
             assertEquals("cores: 2", StoredNode.read(tree, "nodes/n2/qemu-server/100.conf"));
@@ -162,7 +162,7 @@ class EditedDatabaseTest {
         // then
         try (StoredNode node = open()) {
             Tree tree = node.materializer.tree();
-            assertTaken(node, "0 changed, 0 came, 3 went", before);
+            assertTaken(node, "0 changed, 0 added, 3 removed", before);
             assertNull(tree.find("corosync.conf"));
             assertNull(tree.find(GUEST));
             assertEquals(0, tree.guests().list().size());
@@ -191,7 +191,7 @@ class EditedDatabaseTest {
         // then
         try (StoredNode node = open()) {
             Tree tree = node.materializer.tree();
-            assertTaken(node, "1 changed, 1 came, 0 went", before);
+            assertTaken(node, "1 changed, 1 added, 0 removed", before);
             assertEquals("x", StoredNode.read(tree, GUEST));
             assertEquals(41, tree.find(GUEST).version());
             assertEquals(2001, tree.find(GUEST).mtime());
@@ -231,7 +231,7 @@ class EditedDatabaseTest {
 
         // then
         try (StoredNode node = open()) {
-            assertTaken(node, "1 changed, 0 came, 0 went", before);
+            assertTaken(node, "1 changed, 0 added, 0 removed", before);
             assertEquals("dir: local", node.read("storage.cfg"));
         }
         assertCalm();

@@ -63,7 +63,7 @@ class PutBackDatabaseTest {
         }
 
         // when, then
-        assertTaken("1 changed, 0 came, 2 went", "dir: copied");
+        assertTaken("1 changed, 0 added, 2 removed", "dir: copied");
     }
 
     @Test
@@ -79,7 +79,7 @@ class PutBackDatabaseTest {
         }
 
         // when, then
-        assertTaken("1 changed, 0 came, 0 went", "dir: local");
+        assertTaken("1 changed, 0 added, 0 removed", "dir: local");
     }
 
     /** SQLite's users know that the log must go, too; then only the record of the node is left. */
@@ -99,7 +99,7 @@ class PutBackDatabaseTest {
         Files.delete(killed.resolve("config.db-wal"));
 
         // then
-        assertTaken("1 changed, 0 came, 0 went", "dir: copied");
+        assertTaken("1 changed, 0 added, 0 removed", "dir: copied");
     }
 
     @Test
@@ -150,7 +150,7 @@ class PutBackDatabaseTest {
         }
 
         // when, then
-        assertTaken("1 changed, 0 came, 0 went", "dir: local");
+        assertTaken("1 changed, 0 added, 0 removed", "dir: local");
     }
 
     @Test
@@ -193,7 +193,7 @@ class PutBackDatabaseTest {
             assertEquals(1, materializer.tree().nodeCount());
             assertTrue(three.isNewcomer());
         }
-        assertTrue(told.get(0).contains("takes the state of another member"), told.toString());
+        assertTrue(told.get(0).contains("copies the tree of another member"), told.toString());
         assertTrue(told.get(0).contains("kept as " + database), told.toString());
     }
 

@@ -128,7 +128,7 @@ class NodeStatusTest {
     @Test
     void shouldNoteThatTheAuditTrailDoesNotContinue() throws Exception {
         assertEquals(
-                List.of("the audit trail does not continue: disk full"),
+                List.of("the hash chain cannot be extended: disk full"),
                 read("{'journal':{'auditTrouble':'disk full'}}").notes());
         assertEquals(List.of(), read("{'journal':{'lastIndex':1}}").notes());
     }

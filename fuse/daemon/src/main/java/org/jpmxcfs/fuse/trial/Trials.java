@@ -170,7 +170,7 @@ public final class Trials {
         if (!isCoverable(path)) {
             throw new UserException(
                     Printable.path(path)
-                            + ": guests' files, keys, locks and states are never undone; bring one back with 'jpmxcfs restore'");
+                            + ": guests' files, keys, locks and runtime state are never undone; bring one back with 'jpmxcfs restore'");
         }
     }
 
@@ -361,7 +361,7 @@ public final class Trials {
                         changed.stream().filter(it -> mayBeState(it, trial)).toList();
                 for (String path : StateFiles.in(past).among(unknown, others.start)) {
                     restored.remove(Names.toText(path));
-                    kept.add(Names.toText(path) + ": state that Proxmox keeps up to date");
+                    kept.add(Names.toText(path) + ": runtime state that Proxmox maintains");
                 }
                 for (String path : changed) {
                     Optional<String> other = others.of(path);

@@ -100,7 +100,7 @@ class HealthReportTest {
         assertEquals(
                 List.of(
                         new Finding(
-                                Level.WARNING, "the audit trail does not continue: no space left")),
+                                Level.WARNING, "the hash chain cannot be extended: no space left")),
                 report.findings());
     }
 

@@ -398,7 +398,7 @@ class TrialsTest {
         // then
         assertEquals(List.of("firewall/notes", "firewall/zones.cfg", "named"), outcome.restored());
         assertEquals(
-                List.of("firewall/counters: state that Proxmox keeps up to date"), outcome.kept());
+                List.of("firewall/counters: runtime state that Proxmox maintains"), outcome.kept());
         assertEquals("new", text("firewall/counters"));
     }
 

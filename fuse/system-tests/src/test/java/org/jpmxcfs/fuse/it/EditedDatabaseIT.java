@@ -84,7 +84,7 @@ class EditedDatabaseIT {
         // then
         started.requireSuccess();
         String message = started.err();
-        assertTrue(message.contains("1 changed, 1 came, 3 went; taken over as entries"), message);
+        assertTrue(message.contains("1 changed, 1 added, 3 removed; recorded as entries"), message);
         assertTrue(message.contains("(100.conf) is in no directory of the tree"), message);
         assertEquals("dir: edited", get("storage.cfg"));
         assertEquals("hi", get("new.cfg"));
@@ -92,7 +92,9 @@ class EditedDatabaseIT {
         String history =
                 daemon.runOnData("history", "--steps", "storage.cfg").requireSuccess().out();
         assertTrue(history.contains("takeover"), history);
-        assertTrue(history.contains("taken from config.db: 2 put, 3 removed"), history);
+        assertTrue(
+                history.contains("(changed while jpmxcfs was stopped): 2 paths written, 3 removed"),
+                history);
 
         // when: the command that it named
         String at = message.replaceAll("(?s).*restore / (--at=\\d+ --exact)'.*", "$1");
@@ -151,7 +153,7 @@ class EditedDatabaseIT {
 
         // then
         String message = Files.readString(out);
-        assertTrue(message.contains("0 changed, 0 came, 1 went; taken over as entries"), message);
+        assertTrue(message.contains("0 changed, 0 added, 1 removed; recorded as entries"), message);
         daemon.start();
         assertFalse(Files.exists(daemon.mount("last.cfg")));
     }

@@ -70,7 +70,7 @@ class MistakesIT {
                 mistake("replay --to=1 --into=DATA", "DATA is not an empty", "name a new"),
                 // What was never there.
                 mistake("diff nothing", "nothing: the history has no such file", "history ."),
-                mistake("history nothing", "has no guest, path, object", "jpmxcfs history"),
+                mistake("history nothing", "has no such guest, path, object", "jpmxcfs history"),
                 mistake(
                         "show storage.cfg --at=99999",
                         "entry 99999",

@@ -199,7 +199,7 @@ public final class ApplyCommand extends PrintingCommand {
                     "%d of %s failed; the lines above say why"
                             .formatted(failed, Plural.of(count, "change")));
         }
-        note("written changes: " + count);
+        note("changes written: " + count);
     }
 
     private void report(RestorationPlan.Action action, boolean isWritten, String trouble) {

@@ -189,7 +189,7 @@ public final class AuditCommand {
 
         private static String earlierJournal(Known last) {
             String time = Facts.timeOfMillis(last.timeMillis());
-            return "%s had another journal, which %s last heard of at entry %d on %s; the system log says why a new one began"
+            return "%s had another journal, of which %s has the last hash: entry %d, on %s; the system log says why a new one began"
                     .formatted(last.of(), last.by(), last.head().index(), time);
         }
 
@@ -260,7 +260,7 @@ public final class AuditCommand {
                 String reason = directories.size() > 1 ? ": " + answer.fault : "";
                 out.printf("%s: the verification FAILED%s%n", answer.directory, reason);
             } else if (answer.lastIndex < answer.firstIndex) {
-                out.printf("%s: the chain has no entries yet%n", answer.directory);
+                out.printf("%s: the hash chain has no entries yet%n", answer.directory);
             } else {
                 out.printf(
                         "%s: the history is intact, entries %d to %d%n",
@@ -268,7 +268,7 @@ public final class AuditCommand {
             }
             if (answer.newerEntries > 0) {
                 out.printf(
-                        "Not in the chain yet: %s.%n",
+                        "Not in the hash chain yet: %s.%n",
                         Plural.of(answer.newerEntries, "newer entry"));
             }
             if (answer.removedContents > 0) {
@@ -284,7 +284,7 @@ public final class AuditCommand {
             }
             if (answer.replacedStateIndex != null) {
                 out.printf(
-                        "This node took over the state of another one, up to entry %d: check there that it did join again.%n",
+                        "This node copied its tree from another node, as of entry %d: check on that node that this one has rejoined the cluster.%n",
                         answer.replacedStateIndex);
             }
             answer.earlierJournals.forEach(line -> out.println(line + "."));
@@ -300,16 +300,16 @@ public final class AuditCommand {
                 ChainBeginning begun = result.beginning().orElse(null);
                 out.println(
                         begun == null
-                                ? "The entries have not changed since they came into the chain; an earlier version began it."
-                                : "Entries after %d are as they were written, those up to it as they were when the chain began, %s."
+                                ? "No entry was altered after it entered the hash chain. When that began is not recorded."
+                                : "The hash chain began at %2$s. Entries up to %1$d are unaltered since then, later ones since they were written."
                                         .formatted(
                                                 begun.lastIndex(),
                                                 Facts.timeOfMillis(begun.timeMillis())));
             }
             if (answer.intact && answer.knownElsewhereIndex == 0) {
                 out.println(
-                        "Nothing elsewhere confirms that: root on this machine could have rewritten"
-                                + " the whole history and its chain.");
+                        "No hash kept elsewhere confirms this: root on this machine could have rewritten"
+                                + " both history and hash chain.");
             }
             if (answer.knownElsewhereIndex > 0) {
                 String nodes = String.join(", ", answer.nodesThatAgree);
@@ -327,7 +327,7 @@ public final class AuditCommand {
             }
             if (answer.hash != null) {
                 out.printf(
-                        "To be kept elsewhere, for --known: %d:%s%n",
+                        "Keep this elsewhere for the next check: --known=%d:%s%n",
                         answer.hashIndex, answer.hash);
             }
         }

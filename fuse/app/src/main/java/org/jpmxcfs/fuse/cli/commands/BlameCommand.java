@@ -92,7 +92,7 @@ public final class BlameCommand extends PrintingCommand implements ReadingComman
     }
 
     private void print(List<Blame> all, Subject subject) {
-        TextTable table = new TextTable("CHANGE", "NAME", "TIME", "BY", "SETTING", "VALUE");
+        TextTable table = new TextTable("CHANGE", "ID", "TIME", "BY", "SETTING", "VALUE");
         for (Blame one : all) {
             table.add(
                     List.of(

@@ -128,7 +128,7 @@ public final class CheckCommand extends PrintingCommand implements ReadingComman
             }
             return found.origins();
         } catch (IOException unreadable) {
-            note("since when they exist is unknown: " + FailureText.of(unreadable));
+            note("the changes that caused them are unknown: " + FailureText.of(unreadable));
             return Map.of();
         }
     }

@@ -313,7 +313,7 @@ public final class DbCommand extends CommandGroup {
         }
         if (status != 0) {
             throw new UserException(
-                    editor + " ended with status " + status + ": nothing was taken over");
+                    editor + " ended with status " + status + ": nothing was imported");
         }
     }
 
@@ -408,7 +408,7 @@ public final class DbCommand extends CommandGroup {
             DatabaseOrigin.Kind origin, List<Finding> findings, boolean isDamaged) {
         return switch (origin) {
             case MISSING -> "missing";
-            case BAD_ROWS, EDITED -> "not as jpmxcfs wrote it last";
+            case BAD_ROWS, EDITED -> "changed since jpmxcfs last wrote it";
             default ->
                     isDamaged
                             ? "damaged"
@@ -431,7 +431,7 @@ public final class DbCommand extends CommandGroup {
     private static void requireNoMember(DataDirectory data) throws IOException {
         if (NodeState.isMember(data)) {
             throw new UserException(
-                    "%s: this node is a member of a cluster, whose order decides: change files through the mount, or leave the cluster first with 'jpmxcfs cluster leave --to-local'"
+                    "%s: this node is a member of a cluster, and must have the same tree as the others: change files through the mount, or leave the cluster first with 'jpmxcfs cluster leave --to-local'"
                             .formatted(data));
         }
     }

@@ -306,7 +306,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
         Optional<Change> change = history.changeNamed(path);
         if (change.isEmpty()) {
             throw new UserException(
-                    "%s: the history has no guest, path, object or change of that name; try --search=%1$s, or see what there is with 'jpmxcfs history'"
+                    "%s: the history has no such guest, path, object or change; try --search=%1$s, or see what there is with 'jpmxcfs history'"
                             .formatted(word));
         }
         if (since != null || until != null) {
@@ -394,7 +394,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
             parts.add("changes without a known user are not searched");
         }
         if (!query.withQuiet() && !history.newestChanges(query.includingQuiet(), 1).isEmpty()) {
-            parts.add("--all shows changes of locks, directories or state");
+            parts.add("--all shows changes of locks, directories or runtime state");
         }
         listing.progress().clear();
         note(String.join("; ", parts));

@@ -152,7 +152,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
                                     Printable.path(version.path())));
         }
         if (!found.lines().isEmpty()) {
-            people.println("These requests and log lines lose their end:");
+            people.println("These requests and log lines are truncated:");
         }
         for (RedactionSearch.Line line : found.lines()) {
             people.println(
@@ -224,16 +224,19 @@ public final class HistoryRedactCommand extends PrintingCommand {
         }
         Facts.print(answer, false, out);
         if (!found.holders().isEmpty()) {
-            out.println("The holders still have it: change or delete them, then redact them, too.");
+            out.println(
+                    "The files listed as holders still contain it: change or delete them, then redact them, too.");
         }
         if (!found.names().isEmpty()) {
-            out.println("The names have it, too. Names cannot be removed from the history.");
+            out.println(
+                    "The listed names contain it, too, and cannot be removed from the history.");
         }
         if (isDryRun) {
             return;
         }
         if (!isDone) {
-            out.println("It is done soon; 'jpmxcfs history PATH' shows when.");
+            out.println(
+                    "The redaction continues in the background; 'jpmxcfs history PATH' shows when it is done.");
         }
         out.println(
                 mount.isObserved()

@@ -117,7 +117,7 @@ public final class PullCommand extends PrintingCommand {
 
     private void merge(GitPull pull, DataDirectory data, OpenPast past, long index)
             throws IOException {
-        note("new commits of the tree: " + commitCount);
+        note("new commits from the history: " + commitCount);
         SortedSet<String> conflicts;
         try {
             conflicts =

@@ -57,7 +57,11 @@ public final class ReplayCommand extends PrintingCommand {
         try (OpenPast open = OpenPast.of(dataDir.withJournal());
                 ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {
             OpenPast.Copied copied = target.write(open, moment, progress);
-            json.text().println(target.location() + ": the state after entry " + copied.index());
+            json.text()
+                    .println(
+                            target.location()
+                                    + ": written, with the tree as of entry "
+                                    + copied.index());
             List<String> leftOut = copied.leftOut().stream().map(Names::toText).sorted().toList();
             json.print(new Replayed(target.location().toString(), copied.index(), leftOut));
             copied.requireWhole();

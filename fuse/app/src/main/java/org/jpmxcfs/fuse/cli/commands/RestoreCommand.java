@@ -175,7 +175,7 @@ public final class RestoreCommand extends PrintingCommand {
         out.println(
                 json.isWanted()
                         ? StatusJson.tree(copy.copied())
-                        : "%s: as after entry %d".formatted(written, copy.copied().index()));
+                        : "%s: written, as of entry %d".formatted(written, copy.copied().index()));
         copy.copied().requireWhole();
     }
 

@@ -100,7 +100,7 @@ public final class StrayCommand extends CommandGroup {
         }
         json.text()
                 .printf(
-                        "all is in the tree; 'jpmxcfs stray drop %s' deletes the copies%n",
+                        "all files are in the tree; 'jpmxcfs stray drop %s' deletes the copies%n",
                         find.name);
     }
 

@@ -131,7 +131,7 @@ public final class UndoCommand extends PrintingCommand {
         }
         Optional<Moment> change = word.flatMap(Moment::parseChange);
         if (path.isPresent() && change.isEmpty()) {
-            throw misuse("give the name or number of a change before the path");
+            throw misuse("give the ID or number of a change before the path");
         }
         Optional<String> named = path.or(() -> word.filter(any -> change.isEmpty()));
         TreePath treePath = named.isPresent() ? TreePath.of(named.get()) : new TreePath("", null);
@@ -241,7 +241,7 @@ public final class UndoCommand extends PrintingCommand {
         print(history, new Subject.OfGuest(guest.get()));
         throw new RefusedException(
                 "%s is the id of %s, and also the number of a change".formatted(given, guest.get()),
-                "give the name of a change above, or 'jpmxcfs undo %s' for that number"
+                "give the ID of a change above, or 'jpmxcfs undo %s' for that number"
                         .formatted(label));
     }
 

@@ -296,7 +296,7 @@ public final class WatchCommand extends PrintingCommand {
             int status = process.waitFor();
             if (status != 0) {
                 note(
-                        "the command ended with %d at entry %s (%s %s); going on"
+                        "the command exited with status %d at entry %s (%s %s); continuing"
                                 .formatted(
                                         status,
                                         newest.get("index"),

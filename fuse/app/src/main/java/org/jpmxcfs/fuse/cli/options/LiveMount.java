@@ -377,7 +377,8 @@ public record LiveMount(Path point, NodeStatus status) {
     public <R extends Record> R ask(Request<R> request) throws UserException {
         if (status.isPast()) {
             throw new RefusedException(
-                    point + " shows a past state", "name the mount of the running node");
+                    point + " shows the tree of a past moment",
+                    "name the mount of the running node");
         }
         try {
             Optional<HostedRun> hosted = HostedRun.current();

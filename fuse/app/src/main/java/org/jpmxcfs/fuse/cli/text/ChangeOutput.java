@@ -102,7 +102,7 @@ public final class ChangeOutput {
                             change.path().isEmpty()
                                     ? change.takeover().configurationPaths()
                                     : List.of(change.path()));
-            return files.isEmpty() ? text : files + "  (" + text + ")";
+            return files.isEmpty() ? text : files + "; " + text;
         }
         return change.target() == null
                 ? Printable.path(change.path())

@@ -35,7 +35,7 @@ public final class HistoryOutput {
     private final boolean isJson;
     private final Function<Change, List<Line>> words;
     private final RemovedVersions removed;
-    private final TextTable table = new TextTable("CHANGE", "NAME", "TIME", "BY", "OBJECT", "WHAT");
+    private final TextTable table = new TextTable("CHANGE", "ID", "TIME", "BY", "OBJECT", "WHAT");
     private long count;
     private String toldCause = ""; // of the last gap
 

@@ -133,7 +133,7 @@ public final class ObservedNode implements Ordering, Sequencer {
                         ledger,
                         exchange,
                         InstantSource.system(),
-                        "changed while nobody observed");
+                        "no observer was running");
     }
 
     // --- following pmxcfs -----------------------------------------------------------------------

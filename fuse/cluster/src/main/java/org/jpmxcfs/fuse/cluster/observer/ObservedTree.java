@@ -110,7 +110,7 @@ final class ObservedTree implements AutoCloseable {
         }
         applyAll();
         if (reader.wasInterrupted()) {
-            compare("changed past pmxcfs");
+            compare("edited by another program, or while pmxcfs restarted");
         } else if (System.nanoTime() - comparedNanos > COMPARISON_NANOS) {
             compare("found by the hourly comparison");
         }
@@ -129,7 +129,7 @@ final class ObservedTree implements AutoCloseable {
     }
 
     private void applyNext() throws IOException {
-        gap = "several changes at once"; // unless this one is applied
+        gap = "pmxcfs wrote several changes at once"; // unless this one is applied
         if (apply(ahead.remove())) {
             gap = null;
         }

@@ -111,9 +111,9 @@ public final class ChangeWords {
         if (change.head().takeover().isPresent() && (withQuiet || !lines.isEmpty())) {
             String why = change.head().takeover().get();
             if (lines.size() > OBJECTS_MAX) {
-                return List.of(new Line(lines.size() + " objects", "replaced, " + why));
+                return List.of(new Line(lines.size() + " objects", why));
             }
-            lines.add(0, new Line("tree", "replaced, " + why));
+            lines.add(0, new Line("tree", why));
         }
         return lines;
     }

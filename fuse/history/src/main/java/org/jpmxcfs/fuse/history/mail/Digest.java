@@ -121,7 +121,7 @@ final class Digest {
             lines.addAll(changeLines.lines());
             lines.add("");
             lines.add(
-                    "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo NAME' %stakes a change back."
+                    "On %s, 'jpmxcfs history -p' shows the differences, and 'jpmxcfs undo ID' %stakes a change back."
                             .formatted(
                                     Printable.line(node),
                                     isWitness ? "on a node of Proxmox " : ""));

@@ -129,7 +129,7 @@ final class HistoryCache implements AutoCloseable {
         }
         if (last < past.timeline().baseIndex()) {
             throw new HistoryUnavailableException(
-                    "the node is taking over the state of another; try it again");
+                    "the node is copying the tree of another node; try again");
         }
         past.timeline().endAt(last);
         return past.history(ProgressListener.NONE);

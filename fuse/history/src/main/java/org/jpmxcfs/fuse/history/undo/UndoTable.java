@@ -332,7 +332,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
         String path = Printable.path(object.file().path());
         return new Verdict(
                 Treatment.LEFT,
-                path + " is state that Proxmox keeps up to date, and stays as it is",
+                path + " is runtime state that Proxmox maintains, and stays as it is",
                 "to write it all the same, name it: 'jpmxcfs undo %s %s'"
                         .formatted(head.label(), path));
     }

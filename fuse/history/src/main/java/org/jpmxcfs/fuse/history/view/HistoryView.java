@@ -287,12 +287,12 @@ public final class HistoryView implements AutoCloseable {
                         name.code());
         if (numbers.isEmpty()) {
             throw new UserException(
-                    "this node's history has no change %s, which may be older or in a gap; check the name, or run the command on the node that showed it"
+                    "this node's history has no change %s, which may be older or in a gap; check the ID, or run the command on the node that showed it"
                             .formatted(name));
         }
         if (numbers.size() > 1) {
             throw new UserException(
-                    "the changes %s all have the name %s; give the number of one"
+                    "the changes %s all have the ID %s; give the number of one"
                             .formatted(numbers, name));
         }
         return numbers.get(0);

@@ -157,7 +157,7 @@ class DailyMailTest {
 
         lookOnDay(0);
 
-        assertTrue(mails().get(0).contains("undo NAME' on a node of Proxmox"), mails()::toString);
+        assertTrue(mails().get(0).contains("undo ID' on a node of Proxmox"), mails()::toString);
     }
 
     @Test

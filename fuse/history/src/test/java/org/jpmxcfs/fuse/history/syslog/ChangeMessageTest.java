@@ -169,7 +169,7 @@ class ChangeMessageTest {
 
             story.cutOff().save("b", "1").takeOver();
             assertFields(story, "kind=\"takeover\"", "source=\"node\" sourceNode=\"2\"");
-            assertFields(story, "] history: not recorded from ", "; tree: replaced");
+            assertFields(story, "] history: not recorded from ", "; tree: copied from node");
             assertFields(story, "file b: ", " (time and author unknown)");
 
             story.save("b", "2").cutOff().save("c", "1").delete("c").takeOver();

@@ -57,7 +57,7 @@ class StateUndoTest {
 
         assertEquals(List.of(GUEST), paths(plan.files()));
         assertEquals(
-                List.of(state + " is state that Proxmox keeps up to date, and stays as it is"),
+                List.of(state + " is runtime state that Proxmox maintains, and stays as it is"),
                 plan.notes());
         assertEquals(
                 List.of(state),
@@ -91,7 +91,7 @@ class StateUndoTest {
         UndoPlan all = bench.plan(undo -> undo.ofAll(ofAnna, SelectionPlan.Retry.NONE).plan());
 
         assertEquals(List.of("datacenter.cfg"), paths(all.files()));
-        assertTrue(all.notes().get(0).startsWith(UNKNOWN + " is state"), all.toString());
+        assertTrue(all.notes().get(0).startsWith(UNKNOWN + " is runtime state"), all.toString());
         assertEquals(List.of(UNKNOWN), paths(bench.plan(undo -> undo.of(change)).files()));
     }
 

@@ -83,7 +83,7 @@ class DivergenceIT {
         // then
         Until.holds(
                 "it says why",
-                () -> odd.daemon().foregroundErr().contains("has given up its state"));
+                () -> odd.daemon().foregroundErr().contains("has given up its tree"));
         cluster.awaitQuorate();
         cluster.awaitEqual();
         assertTrue(Files.exists(odd.path("meanwhile")));

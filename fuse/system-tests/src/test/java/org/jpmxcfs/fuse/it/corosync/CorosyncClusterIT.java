@@ -113,7 +113,7 @@ class CorosyncClusterIT {
         assertTrue(Files.notExists(cluster.node(3).path("gone")));
         assertEquals("acknowledged", Files.readString(cluster.node(3).path("last")));
         String log = cluster.node(3).daemon().foregroundErr();
-        assertTrue(log.contains("taken over: "), log);
+        assertTrue(log.contains("tree copied from node "), log);
         // It had seen what was deleted meanwhile, and changed nothing of it itself.
         assertFalse(log.contains("supersede"), log);
         requireVerified(1);

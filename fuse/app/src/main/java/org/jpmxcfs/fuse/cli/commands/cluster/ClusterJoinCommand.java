@@ -247,7 +247,7 @@ final class ClusterJoinCommand extends PrintingCommand {
                 guests.isEmpty()
                         ? "the cluster's tree replaces that of this node, which has no guests; a copy is kept"
                         : Plural.of(guests.size(), "guest")
-                                + " will come along, with all settings needed; the whole tree is kept in a copy (--replace brings none)");
+                                + " will be added to the cluster with the settings needed (--replace adds none); a copy of the old tree is kept");
         out.flush();
         yes.ask("Continue?");
     }

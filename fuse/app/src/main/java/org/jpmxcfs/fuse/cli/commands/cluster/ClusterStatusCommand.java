@@ -122,7 +122,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
                     String.join(", ", left));
         } else if (!status.isAlike()) {
             out.printf(
-                    "%nThe states differ. A member that differs from the majority replaces its state"
+                    "%nThe trees differ. A member that differs from the majority replaces its tree"
                             + " by that of another one.%n");
         }
     }

@@ -15,7 +15,7 @@ public final class SupersededListing {
             changes.forEach(change -> out.println(StatusJson.tree(change)));
         } else if (changes.isEmpty()) {
             out.println(
-                    "as far as the history reaches, no state of another node has taken away a change of this one");
+                    "the history has no change of this node that a state transfer has superseded");
         } else {
             Facts.printTable(
                     changes, out, "at", "timeMillis", "leader", "node", "removed", "bytes", "path");

@@ -100,7 +100,7 @@ final class NodeAdoptCommand extends PrintingCommand {
             AdoptionPlan plan = AdoptionPlan.of(former.tree(), node, ids, skipped, mount.files());
             if (plan.guests().isEmpty()) {
                 throw new UserException(
-                        "there is no guest of %s in %s; name another state with --at or --from"
+                        "there is no guest of %s in %s; name another moment with --at, or another source with --from"
                                 .formatted(Printable.name(node), former.place()));
             }
             show(plan, former);

@@ -2,7 +2,7 @@
 
 const WORDS = {
   create: 'created', mkdir: 'created', write: 'changed', truncate: 'changed', rename: 'moved', delete: 'deleted',
-  mtime: 'touched', unlock: 'unlocked', takeover: 'taken over',
+  mtime: 'touched', unlock: 'unlocked', takeover: 'replaced',
 };
 
 /** A change with the path that it led to, the entry `from` which it began after, and a word for what was done. */

@@ -63,7 +63,7 @@ final class FileGroupStatus {
     synchronized void tookOver(GroupMember leader, int putCount, int removedCount) {
         synchronised(synchronisation.synchronisedMembers(), leader, putCount, removedCount);
         LOG.info(
-                "state of node {} taken over: {} put, {} removed",
+                "tree copied from node {}: {} written, {} removed",
                 leader.nodeText(),
                 putCount,
                 removedCount);
@@ -99,8 +99,8 @@ final class FileGroupStatus {
                     gone.stream().map(GroupMember::nodeText).toList());
         } else {
             LOG.error(
-                    "verification asked for by node {}: the tree of this node differs, the cluster's"
-                            + " is taken over",
+                    "verification asked for by node {}: the tree of this node differs, and is replaced"
+                            + " by that of the cluster",
                     asker.nodeText());
         }
     }

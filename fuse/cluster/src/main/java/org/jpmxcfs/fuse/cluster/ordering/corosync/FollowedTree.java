@@ -259,7 +259,7 @@ final class FollowedTree {
 
     private static void warnOfOverwritten(int leader, List<String> overwritten) {
         LOG.warn(
-                "the state of node {} supersedes {} of this node's tree; they can be brought"
+                "the tree of node {} supersedes {} of this node's tree; they can be brought"
                         + " back, see 'jpmxcfs history --superseded'",
                 leader,
                 Plural.of(overwritten.size(), "change"));

@@ -93,7 +93,7 @@ final class JoiningTree {
                 return;
             }
             new DatabaseImport(journal, materializer, InstantSource.system())
-                    .importTree(tree, 0, "taken back, as no other node has a tree");
+                    .importTree(tree, 0, "rebuilt from the journal, as no other node has a tree");
             LOG.warn(
                     "config.db was missing and Corosync reports no other node: the tree was rebuilt"
                             + " from the journal, as of entry {}",

@@ -122,7 +122,7 @@ final class ClusterVerification {
             publish.accept(value.clone());
         } catch (RuntimeException e) {
             LOG.error(
-                    "the state of this node cannot be compared, as it cannot be read: {}; run"
+                    "the tree of this node cannot be compared, as it cannot be read: {}; run"
                             + " 'jpmxcfs db check'",
                     e.getMessage());
         }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class Divergence {
     /** Why a node with a wrong state takes no changes. */
     static final String TROUBLE =
-            "the state differs from that of the majority; waiting for that of another node";
+            "the tree differs from that of the majority; waiting for a copy from another node";
 
     private static final Logger LOG = LoggerFactory.getLogger(Divergence.class);
 
@@ -112,7 +112,7 @@ final class Divergence {
         own.clear();
         publishedIndex = 0;
         if (divergent) {
-            LOG.info("the state of this node was replaced by that of another; it takes part again");
+            LOG.info("the tree of this node was replaced by that of another; it takes part again");
         }
         divergent = false;
         unreadable = false;
@@ -145,7 +145,8 @@ final class Divergence {
             remedy.publish(newestSums());
         }
         if (unreadable && remedy.isMajorityElsewhere()) {
-            requestResync("a part of this node's state cannot be read, nor made from its journal");
+            requestResync(
+                    "a part of this node's tree cannot be read, nor rebuilt from its journal");
         } else if (!divergent) {
             compareSums();
         }
@@ -189,7 +190,7 @@ final class Divergence {
                                 .anyMatch(sums -> !sums.getOrDefault(index, mine).equals(mine));
             } else if (!right.get().equals(mine)) {
                 requestResync(
-                        "the state of this node differs from that of the majority as of entry "
+                        "the tree of this node differs from that of the majority as of entry "
                                 + index);
                 return;
             }
@@ -214,7 +215,7 @@ final class Divergence {
         undecidedCount++;
         if (undecidedCount == UNDECIDED_MAX) {
             LOG.error(
-                    "the states of the nodes differ, and no majority agrees on one: compare them with"
+                    "the trees of the nodes differ, and no majority agrees on one: compare them with"
                             + " 'jpmxcfs cluster status --verify', and let the wrong one join again");
         }
     }
@@ -225,7 +226,7 @@ final class Divergence {
             return;
         }
         LOG.error(
-                "{}; it takes no changes until it has the state of another node, which it asks for."
+                "{}; it takes no changes until it has the tree of another node, which it asks for."
                         + " Check memory and disk of this machine",
                 reason);
         divergent = true;

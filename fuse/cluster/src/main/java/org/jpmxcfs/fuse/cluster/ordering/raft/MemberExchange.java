@@ -173,7 +173,7 @@ final class MemberExchange {
     void contradicted(long fromIndex) {
         rejoin.changesLost(fromIndex);
         divergence.requestResync(
-                "CRITICAL: this node has changes that the cluster lacks, from entry %d on, after an older copy of a data directory or a power failure: its state is kept beside the database"
+                "CRITICAL: this node has changes that the cluster lacks, from entry %d on, after an older copy of a data directory or a power failure: its tree is kept beside the database"
                         .formatted(fromIndex));
     }
 
@@ -194,11 +194,11 @@ final class MemberExchange {
             divergence.compare();
             if (verification.isOutvoted(voters)) {
                 divergence.requestResync(
-                        "the contents of this node's state differ from those of the majority as of entry "
+                        "the contents of this node's tree differ from those of the majority as of entry "
                                 + verification.index());
             }
         } catch (RuntimeException e) {
-            LOG.error("the states of the nodes could not be compared; it is tried again", e);
+            LOG.error("the trees of the nodes could not be compared; it is tried again", e);
         }
         if (reports.hasLinks()) {
             nextRound.set(EXCHANGE_NANOS, System.nanoTime());

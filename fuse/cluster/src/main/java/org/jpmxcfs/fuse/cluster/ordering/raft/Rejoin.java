@@ -113,7 +113,7 @@ final class Rejoin {
             trouble = "";
         } catch (IOException | RuntimeException e) {
             String why =
-                    "this node needs the state of another one, and cannot store it yet: "
+                    "this node needs the tree of another one, and cannot store it yet: "
                             + e.getMessage();
             if (!why.equals(trouble)) {
                 LOG.error("{}; it is tried again", why);
@@ -128,7 +128,7 @@ final class Rejoin {
         Path kept = DatedCopy.nameOf(database, Instant.now());
         materializer.copyTo(kept);
         LOG.warn(
-                "the state that this node gives up is kept as {}; 'jpmxcfs db import' into an empty --data-dir opens it",
+                "the tree that this node gives up is kept as {}; 'jpmxcfs db import' into an empty --data-dir opens it",
                 kept);
         hasLostChanges = false;
     }
@@ -143,7 +143,7 @@ final class Rejoin {
     void resume() throws IOException {
         if (marks.isGivenUp(materializer.tree().appliedIndex())) {
             LOG.warn(
-                    "this node has given up its state, and that of another one has not come yet: it"
+                    "this node has given up its tree, and that of another one has not come yet: it"
                             + " takes no changes until then, and what it serves may be outdated");
             invalidateState();
         }

@@ -87,7 +87,7 @@ public final class DirectoryMerge {
         for (String path : drift.states()) {
             notes.accept(
                     Printable.path(path)
-                            + " differs, and is left out: it is state that Proxmox keeps up to date; name it with --only");
+                            + " differs, and is left out: it is runtime state that Proxmox maintains; name it with --only");
         }
         noteUnknownNames();
         noteLeftOut();

@@ -519,7 +519,7 @@ final class ActionPlanner {
         kept.add(path);
         notes.add(
                 Printable.path(path)
-                        + " is state that Proxmox keeps up to date, and stays unless you name it");
+                        + " is runtime state that Proxmox maintains, and stays unless you name it");
         return true;
     }
 

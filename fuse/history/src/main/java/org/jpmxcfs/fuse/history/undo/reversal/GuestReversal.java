@@ -262,7 +262,7 @@ public final class GuestReversal {
                     && file.find(section).equals(after.file().find(section))) {
                 file = FileReversal.reverted(change, before.file(), after.file(), file);
             } else if (section.isUnknownSection()) {
-                notes.add(section + " stays as it is: this unknown section may record a state");
+                notes.add(section + " stays as it is: this unknown section may hold runtime state");
             }
         }
         file = withEditedLines(before, after, present, new GuestSettings(key, file)).file();
