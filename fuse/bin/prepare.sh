@@ -166,6 +166,8 @@ find_missing_for_whole_suite() {
     command -v systemd-nspawn >/dev/null || missing+=('tests of the package|systemd-container')
     command -v debootstrap >/dev/null || missing+=('tests of the package|debootstrap')
     type -P corosync >/dev/null || missing+=('tests of the Corosync engine|corosync')
+    command -v cc >/dev/null || missing+=('the benchmark of the README|gcc')
+    [[ -e /usr/include/stdio.h ]] || missing+=('the benchmark of the README|libc6-dev')
     command -v chromium >/dev/null || missing+=('tests of the page|chromium')
     command -v chromedriver >/dev/null || missing+=('tests of the page|chromium-driver')
 }

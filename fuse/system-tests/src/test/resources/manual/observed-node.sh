@@ -20,7 +20,7 @@ jpmxcfs() {
     case $* in
         'undo --by'*) command jpmxcfs "$@" --yes ;;
         'history redact'*) command jpmxcfs "$@" <<<MadeUpPassword ;;
-        watch*) timeout 5 jpmxcfs "$@" || (($? == 124)) ;;
+        watch* | 'log --follow'*) timeout 5 jpmxcfs "$@" || (($? == 124)) ;;
         *) command jpmxcfs "$@" ;;
     esac
 }

@@ -24,8 +24,8 @@ enum Likeness {
                     + "|\\b\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?\\b"
                     + "|\\b(\\d[\\d,.]* ?([nµm]?s|min|h|d|B|bytes?|[kKMGT]i?B|%)(?!\\w) ?)+"
                     + ("|(\\b\\d+ \\(?)?" + ChangeNames.PATTERN)
-                    + "|(undo of |--at=|[Ee]ntries (after |1 to )|--known: )\\d+"
-                    + "|\\b(pid|process|process id) \\d+"
+                    + "|(undo of |--at=|[Ee]ntries (up|1) to |as of entry |--known=)\\d+"
+                    + "|\\b(pid|process|process id) \\d+|\\[\\d+]"
                     + "|\\b[0-9a-f]{8}-[0-9a-f-]{27}"
                     + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b";
 

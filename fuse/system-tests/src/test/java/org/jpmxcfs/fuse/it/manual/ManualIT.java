@@ -46,17 +46,33 @@ class ManualIT {
     @Test
     @Tag("short")
     void shouldPrintWhatTheReadmeShows() throws IOException {
-        shouldPrintWhatThePageShows(Pages.README);
+        typeAndCompare(Pages.README, examplesOfReadme(false), Likeness.ONE_MACHINE);
+    }
+
+    /** Not in the short suite, because it needs a C compiler. No figure is compared. */
+    @Test
+    void shouldRunTheBenchmarkOfTheReadme() throws IOException {
+        typeAndCompare(Pages.README, examplesOfReadme(true), Likeness.CLUSTER);
+    }
+
+    private static List<Example> examplesOfReadme(boolean areBenchmarks) throws IOException {
+        return Example.allOf(Pages.README).stream()
+                .filter(example -> example.command().startsWith("bench/run ") == areBenchmarks)
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("pagesWithExamples")
     void shouldPrintWhatThePageShows(Path page) throws IOException {
-        List<String> lines = Files.readAllLines(page);
         List<Example> examples = Example.allOf(page);
-        assertFalse(examples.isEmpty(), page + " has no example");
         boolean isCluster = examples.stream().map(Example::machine).distinct().count() > 1;
-        Likeness likeness = isCluster ? Likeness.CLUSTER : Likeness.ONE_MACHINE;
+        typeAndCompare(page, examples, isCluster ? Likeness.CLUSTER : Likeness.ONE_MACHINE);
+    }
+
+    private void typeAndCompare(Path page, List<Example> examples, Likeness likeness)
+            throws IOException {
+        assertFalse(examples.isEmpty(), page + " has no example");
+        List<String> lines = Files.readAllLines(page);
         isMountForObserver = Pages.isForObserver(page) && !HAS_PEER;
         Path preparation =
                 Machines.SCRIPTS.resolve(page.getFileName().toString().replace(".md", ".sh"));

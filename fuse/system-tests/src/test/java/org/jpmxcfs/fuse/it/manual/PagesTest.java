@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The form of the documents; {@link ManualIT} runs their examples. */
 class PagesTest {
     private static final Path CONTRIBUTING = Pages.README.resolveSibling("CONTRIBUTING.md");
+    private static final Path CONTENTS = Pages.README.resolveSibling("docs/README.md");
     private static final Pattern CODE_NAME =
             Pattern.compile("`[A-Z]\\w+(Test|IT)`|`[0-9a-f]{7,8}`");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
@@ -84,11 +85,11 @@ class PagesTest {
     }
 
     @Test
-    void shouldListEveryPageInTheReadmeOrForContributors() throws IOException {
+    void shouldListEveryPageInTheContentsOrForContributors() throws IOException {
         List<Path> unlisted = new ArrayList<>(Pages.manual());
         assertFalse(unlisted.isEmpty());
 
-        for (Path index : List.of(Pages.README, CONTRIBUTING)) {
+        for (Path index : List.of(Pages.README, CONTENTS, CONTRIBUTING)) {
             links(index).forEach(link -> unlisted.remove(index.resolveSibling(link)));
         }
 
