@@ -126,7 +126,7 @@ class FuseDevice implements AutoCloseable {
                 LOG.error("the kernel rejected an answer of {} bytes: {}", count, reason);
             }
         }
-        unanswered.answered(out.bytes().getLong(ANSWERED));
+        unanswered.answered(out.getLong(ANSWERED));
     }
 
     /** Sends an answer that was kept. */
