@@ -41,7 +41,7 @@ public record Author(
     }
 
     public boolean isKnown() {
-        return !equals(UNKNOWN);
+        return pid != UNKNOWN.pid || !equals(UNKNOWN); // spares most calls the slow comparison
     }
 
     /** Whether it is a worker of Proxmox's API, which runs as root and serves all users in turn. */

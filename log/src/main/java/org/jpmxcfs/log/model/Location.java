@@ -31,4 +31,17 @@ public record Location(long base, String path) {
                 && !path.endsWith("/")
                 && !path.contains("//");
     }
+
+    // Each request compares locations. The methods that Java generates for a record call method
+    // handles, which only its second compiler inlines.
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Location that && base == that.base && path.equals(that.path);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(base) + path.hashCode();
+    }
 }
