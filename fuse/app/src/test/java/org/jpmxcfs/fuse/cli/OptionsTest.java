@@ -99,7 +99,7 @@ class OptionsTest {
     private static String value(OptionSpec option) {
         return switch (option.paramLabel()) {
             case "PART" -> "tree";
-            case "TIME" -> "5m";
+            case "DURATION" -> "5m";
             default -> "1";
         };
     }
