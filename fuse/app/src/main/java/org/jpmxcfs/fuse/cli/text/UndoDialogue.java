@@ -72,7 +72,7 @@ public record UndoDialogue(
                             ? "Nothing was changed."
                             : plan.notes().contains(UndoPlan.NO_MATCH)
                                     ? "Nothing to do: nothing matched."
-                                    : "Nothing to do: no such change is in effect.");
+                                    : "Nothing to do: no selected change is still in effect.");
         } else if (isDry) {
             people.println("This was a dry run: nothing was changed.");
         } else {
