@@ -11,18 +11,19 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.bench.Scratch;
 import picocli.CommandLine.Option;
 
 /**
- * Measures calls as real clients make them: with a pause after each, on daemons that have just
- * started. The mounts take turns call by call.
+ * Measures calls as real clients make them: with a pause after each, on daemons that have started a
+ * minute ago. The mounts take turns call by call.
  */
 public final class PacedCalls {
     private static final Duration PAUSE = Duration.ofMillis(3);
-    private static final int BLOCKS = 3;
-    private static final int CLIENT_WARM_UP = 40; // times a block
+    private static final int LATER_CALLS = 6; // times the first; a 99th percentile needs 3,000
+    private static final int CLIENT_WARM_UP = 40; // times the first calls
     private static final byte[] CONTENT = new byte[512];
 
     private enum Call {
@@ -51,29 +52,43 @@ public final class PacedCalls {
     @Option(
             names = "--paced",
             paramLabel = "COUNT",
-            description = "Paced calls of each kind in a block (default: ${DEFAULT-VALUE}).")
+            description =
+                    "First paced calls of each kind; six times as many follow (default: ${DEFAULT-VALUE}).")
     private int count = 500;
 
+    @Option(
+            names = "--settle",
+            paramLabel = "SECONDS",
+            description = "Rest before the paced calls (default: ${DEFAULT-VALUE}).")
+    private int settleSeconds = 60;
+
     /**
-     * Prints a row for each kind of call and each block.
+     * Prints a row for the first calls of each kind, and one for the later ones.
      *
      * @param mounts that of this program, and maybe that of pmxcfs
      */
-    public void run(List<Path> mounts) throws IOException {
+    public void run(List<Path> mounts) throws IOException, InterruptedException {
+        if (count == 0) {
+            return;
+        }
         // The client's own code must be compiled before, and not on a mount.
         try (Scratch memory =
                 new Scratch(Files.createTempDirectory(Path.of("/dev/shm"), "jpmxcfs-"))) {
             measure(List.of(memory.directory()), CLIENT_WARM_UP * count, Duration.ZERO);
         }
+        System.err.printf("paced calls begin in %d s%n", settleSeconds);
+        TimeUnit.SECONDS.sleep(settleSeconds);
         System.out.printf("%-42s %21s %21s %15s%n", "", "jpmxcfs", "pmxcfs", "to pmxcfs");
         System.out.printf(
                 "%-42s %10s %10s %10s %10s %7s %7s%n",
                 "3 ms between calls, µs", "p50", "p99", "p50", "p99", "p50", "p99");
-        for (int block = 0; block < BLOCKS && count > 0; block++) {
-            int first = block * count + 1;
-            measure(mounts, count, PAUSE)
-                    .forEach((call, nanos) -> print(call.label(first, first + count - 1), nanos));
-        }
+        measureBlock(mounts, 1, count);
+        measureBlock(mounts, count + 1, LATER_CALLS * count);
+    }
+
+    private static void measureBlock(List<Path> mounts, int first, int times) throws IOException {
+        measure(mounts, times, PAUSE)
+                .forEach((call, nanos) -> print(call.label(first, first + times - 1), nanos));
     }
 
     /** The times by kind of call, mount and number. */

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.bench.mount.PacedCalls;
 import org.jpmxcfs.fuse.it.cluster.Comparison;
 import org.jpmxcfs.fuse.it.cluster.Writes;
 import org.jpmxcfs.fuse.it.corosync.CorosyncLan;
@@ -17,6 +19,7 @@ import org.jpmxcfs.fuse.it.corosync.PeerDaemon;
 import org.jpmxcfs.fuse.testing.Until;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -73,6 +76,8 @@ public final class CorosyncBenchmark implements Callable<Integer> {
             description = "How this program's daemon mounts (default: ${DEFAULT-VALUE}).")
     private String binding;
 
+    @Mixin private PacedCalls paced;
+
     private CorosyncNode own;
     private PeerDaemon peer;
 
@@ -98,6 +103,7 @@ public final class CorosyncBenchmark implements Callable<Integer> {
             first.daemon().awaitMounted();
             Until.holds("all take part", () -> first.isReady() && first.onlineCount() == 3);
             Files.createDirectories(peer.path("priv/lock"));
+            paced.run(List.of(Path.of("/proc/self/root" + own.path("")), peer.path("")));
             System.err.println("corosync benchmark: warm-up");
             warmUp();
             System.out.printf("%-34s %10s %10s %7s%n", "median", "this", "pmxcfs", "ratio");
