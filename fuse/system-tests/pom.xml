@@ -98,7 +98,7 @@
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>
             <!-- Daemons are as short-lived as tests. This does not reach booted systems; SystemdIT has the default options. -->
-            <JPMXCFS_JAVA_OPTS>${test.jvm.short}</JPMXCFS_JAVA_OPTS>
+            <JPMXCFS_JAVA_OPTS>${test.jvm.short} -XX:ThreadPriorityPolicy=0</JPMXCFS_JAVA_OPTS>
             <!-- A busy machine may need it; only what hangs is ended. -->
             <JPMXCFS_MOUNT_TIMEOUT>600</JPMXCFS_MOUNT_TIMEOUT>
           </environmentVariables>

@@ -36,7 +36,11 @@ final class DisturbedCluster implements AutoCloseable {
     }
 
     static DisturbedCluster ofRaft(int nodeCount) throws Exception {
-        Cluster raft = Cluster.of(DisturbedCluster.class, nodeCount, "-XX:TieredStopAtLevel=1");
+        Cluster raft =
+                Cluster.of(
+                        DisturbedCluster.class,
+                        nodeCount,
+                        "-XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0");
         List<DisturbedNode> nodes = new ArrayList<>();
         for (Member member : raft.members()) {
             member.stop();

@@ -34,9 +34,10 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * For daemons that share two processors with their clients, and live for a minute. A heap that
-     * grows would cost a full collection each time.
+     * grows would cost a full collection each time, and compilers with a low priority would starve.
      */
-    public static final String SMALL = "-Xms160m -Xmx160m -XX:TieredStopAtLevel=1";
+    public static final String SMALL =
+            "-Xms160m -Xmx160m -XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0";
 
     private final Path root;
     private final Lan lan;
