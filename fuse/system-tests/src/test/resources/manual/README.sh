@@ -1,6 +1,4 @@
 # shellcheck shell=bash
-# The first command of the page.
-fuse/bin/jpmxcfs mount /mnt/pve
 
 # Follows the log, until a login that comes after the first line has appeared. Then the reader presses Ctrl-C.
 fuse/bin/jpmxcfs() {
@@ -18,3 +16,6 @@ fuse/bin/jpmxcfs() {
 }
 
 bench/run() { "${checkout:?}/bench/run" "$@"; }
+
+# The first command of the page.
+fuse/bin/jpmxcfs mount /mnt/pve
