@@ -1,5 +1,6 @@
-# The history process of jpmxcfs runs this each minute. It tells the cluster that this node has a history and which
-# periods that covers, and fails with one line if Proxmox no longer shows the tab.
+# The history process of jpmxcfs runs this when it starts, when its periods change, and after a change of packages. It
+# tells the cluster that this node has a history and which periods that covers, and fails with one line if Proxmox no
+# longer shows the tab.
 
 use strict;
 use warnings;

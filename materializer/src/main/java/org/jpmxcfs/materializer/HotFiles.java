@@ -41,6 +41,7 @@ public final class HotFiles implements SyncRule {
     private long urgentIndex; // of the last change that may not wait
     private long rewriteIndex; // of the last rewrite that is not ephemeral
     private long lastingIndex; // of the last change that is not ephemeral
+    private long lastingCount; // of such changes, and of installed snapshots
 
     /** How a path was changed last. */
     private record Activity(long nanos, boolean isRewrite, boolean isEphemeral) {
@@ -82,7 +83,7 @@ public final class HotFiles implements SyncRule {
         String path = at == null ? null : tree.pathOf(at);
         if (path == null) {
             urgentIndex = appliedIndex;
-            lastingIndex = appliedIndex;
+            lastingAt(appliedIndex);
             return;
         }
         long now = nanoClock.getAsLong();
@@ -97,7 +98,7 @@ public final class HotFiles implements SyncRule {
             rewriteIndex = appliedIndex;
         }
         if (!isEphemeral) {
-            lastingIndex = appliedIndex;
+            lastingAt(appliedIndex);
         }
         // A slow write of a temporary file must not make its rename a rewrite.
         recent.put(path, new Activity(now, isRewrite, isEphemeral));
@@ -132,5 +133,15 @@ public final class HotFiles implements SyncRule {
     /** Whether an entry after {@code index} changed something that is not ephemeral. */
     synchronized boolean hasLastingChangeAfter(long index) {
         return lastingIndex > index;
+    }
+
+    /** Notes a change that is not ephemeral, or a snapshot that replaces the tree. */
+    synchronized void lastingAt(long index) {
+        lastingIndex = index;
+        lastingCount++;
+    }
+
+    synchronized long lastingChangeCount() {
+        return lastingCount;
     }
 }

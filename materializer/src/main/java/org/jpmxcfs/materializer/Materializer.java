@@ -231,6 +231,11 @@ public final class Materializer implements AutoCloseable {
         return hotFiles.hasLastingChangeAfter(index);
     }
 
+    /** Grows with each such change. Unlike an index, it never goes back with a snapshot. */
+    public long lastingChangeCount() {
+        return hotFiles.lastingChangeCount();
+    }
+
     public FlushStatus status() {
         synchronized (lock) {
             long appliedIndex = tree().appliedIndex();
@@ -535,6 +540,7 @@ public final class Materializer implements AutoCloseable {
     public void install(Path snapshot, long index) throws IOException {
         synchronized (stateLock) {
             replaceState(snapshot, index);
+            hotFiles.lastingAt(index);
             tree().listeners().forEach(TreeListener::replaced);
         }
     }

@@ -100,6 +100,16 @@ class InstallTest {
     }
 
     @Test
+    void shouldCountTheSnapshotAsALastingChange() throws IOException {
+        long count = old.materializer.lastingChangeCount();
+
+        old.materializer.install(snapshot, NEW_INDEX);
+
+        assertEquals(count + 1, old.materializer.lastingChangeCount());
+        assertTrue(old.materializer.hasLastingChangeAfter(NEW_INDEX - 1));
+    }
+
+    @Test
     void shouldServeTheSnapshotAndContinueFromIt() throws IOException {
         // when
         old.materializer.install(snapshot, NEW_INDEX);

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.fuse.control.Link;
 import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.Request;
@@ -16,6 +17,7 @@ import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.MutationCodec;
 import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.LogLine;
 
 /**
@@ -43,6 +45,20 @@ record DaemonClient(Link link) {
         return ask(new LinkRequests.HasLastingChange(index)).holds();
     }
 
+    /** Empty if the daemon is older than this request. */
+    Optional<LinkRequests.LastingChanges> lastingChanges() {
+        return askIfKnown(new LinkRequests.CountLastingChanges());
+    }
+
+    /**
+     * False if the script of the History tab must run; an older daemon always leaves it to that.
+     */
+    boolean renewAnnouncement() {
+        return askIfKnown(new LinkRequests.RenewAnnouncement())
+                .map(LinkRequests.Verdict::holds)
+                .orElse(false);
+    }
+
     NodeStatus status() {
         return ask(new Request.Status());
     }
@@ -61,6 +77,16 @@ record DaemonClient(Link link) {
         ByteBuffer encoded = ByteBuffer.allocate(Limits.ENTRY_BYTES_MAX);
         MutationCodec.encode(mutation, encoded);
         return ask(new LinkRequests.Submit(Arrays.copyOf(encoded.array(), encoded.position()), by));
+    }
+
+    private <R extends Record> Optional<R> askIfKnown(Request<R> request) {
+        try {
+            return Optional.of(link.ask(request));
+        } catch (RefusedException unknown) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private <R extends Record> R ask(Request<R> request) {

@@ -83,7 +83,13 @@ final class HistoryServices {
         web = options.webAddress().isEmpty() ? Optional.empty() : Optional.of(webUi());
 
         addHandlers(host);
-        tabWatch = new TabWatch(LinkRequests.TAB_SCRIPT, addTabHandlers()::periods);
+        tabWatch =
+                new TabWatch(
+                        LinkRequests.TAB_SCRIPT,
+                        addTabHandlers()::periods,
+                        this::lastingChanges,
+                        daemon::renewAnnouncement,
+                        System::nanoTime);
     }
 
     private static Optional<String> given(String option) {
@@ -97,6 +103,7 @@ final class HistoryServices {
                 Path.of(settings.options().syslog()),
                 history,
                 daemon::appliedIndex,
+                daemon::hasLastingChangeAfter,
                 settings.startIndex(),
                 new Subscription());
     }
@@ -140,7 +147,7 @@ final class HistoryServices {
                                 history,
                                 handlers)));
         handlers.answer(Request.UpdateView.class, request -> history.updateView());
-        handlers.answer(LinkRequests.Check.class, request -> check());
+        handlers.answer(LinkRequests.Check.class, this::check);
         handlers.answer(LinkRequests.Admit.class, this::admit);
     }
 
@@ -172,16 +179,22 @@ final class HistoryServices {
         return settings.role() != Role.OBSERVER || daemon.status().trouble().isEmpty();
     }
 
+    /** A view that is rebuilt covers other periods for a while, without any change. */
+    private Optional<LinkRequests.LastingChanges> lastingChanges() {
+        return history.viewTrouble().isEmpty() ? daemon.lastingChanges() : Optional.empty();
+    }
+
     private List<String> missingAuthors() {
         AuthorStatus authors = daemon.status().order().authors();
         return authors == null ? List.of() : authors.remarks();
     }
 
-    private LinkRequests.Checked check() throws IOException {
+    private LinkRequests.Checked check(LinkRequests.Check request) throws IOException {
         byte[] json = findings.json();
         return new LinkRequests.Checked(
                 StatusJson.read(json, Findings.class).count(),
-                new String(json, StandardCharsets.UTF_8));
+                new String(json, StandardCharsets.UTF_8),
+                request.changeCount());
     }
 
     private Request.WebAddress admit(LinkRequests.Admit request) throws RefusedException {

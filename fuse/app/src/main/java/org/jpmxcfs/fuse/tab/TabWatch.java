@@ -6,7 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.control.LinkRequests.LastingChanges;
 import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -15,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a script of the tab's package each minute, and when this node's periods change. The script
- * tells the other nodes which periods those are, and fails if Proxmox no longer shows the tab.
+ * Runs a script of the tab's package when this node's periods change, or the daemon asks for it.
+ * The script tells the other nodes which periods those are, and fails if Proxmox no longer shows
+ * the tab. It loads Proxmox's modules, so it is left to the daemon to renew the same announcement.
  */
 public final class TabWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TabWatch.class);
-    private static final Duration RUN_EVERY = Duration.ofMinutes(1);
+    private static final Duration RENEW_EVERY = Duration.ofMinutes(1);
     private static final Duration START_AFTER = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     private static final long RUN_SECONDS_MAX = 20;
@@ -36,19 +41,38 @@ public final class TabWatch implements AutoCloseable {
 
     private final Path script;
     private final Periods periods;
+    private final Supplier<Optional<LastingChanges>> changes;
+    private final BooleanSupplier renewal;
+    private final LongSupplier nanoClock;
     private final BackgroundTask task =
             new BackgroundTask(
                     "tab-watch",
-                    RUN_EVERY.toNanos(),
+                    RENEW_EVERY.toNanos(),
                     this::look,
                     (reason, cause) -> LOG.warn("the History tab does not work: {}", reason));
 
-    private String lastAnnounced = ""; // of the task's thread, as is the time
-    private long lastRunNanos;
+    // Used by the task's thread only.
+    private Optional<List<Coverage.Period>> announced = Optional.empty(); // empty if it is due
+    private Optional<LastingChanges> announcedAfter = Optional.empty();
+    private long renewedNanos;
 
-    public TabWatch(Path script, Periods periods) {
+    /**
+     * A watch that is not started yet.
+     *
+     * @param changes the periods stay the same while this does; empty if that is unknown
+     * @param renewal gives the announcement a new time; false if the script must run
+     */
+    public TabWatch(
+            Path script,
+            Periods periods,
+            Supplier<Optional<LastingChanges>> changes,
+            BooleanSupplier renewal,
+            LongSupplier nanoClock) {
         this.periods = periods;
         this.script = script;
+        this.changes = changes;
+        this.renewal = renewal;
+        this.nanoClock = nanoClock;
     }
 
     /** The first look comes a little later, when Proxmox's tools can connect. */
@@ -72,26 +96,46 @@ public final class TabWatch implements AutoCloseable {
         if (Files.notExists(script)) {
             return LOOK_EVERY.toNanos();
         }
-        List<Coverage.Period> all = periods.get();
-        String announced =
+        if (announced.isPresent()
+                && nanoClock.getAsLong() - renewedNanos >= RENEW_EVERY.toNanos()) {
+            renewedNanos = nanoClock.getAsLong();
+            if (!renewal.getAsBoolean()) {
+                announced = Optional.empty();
+            }
+        }
+        Optional<LastingChanges> now = changes.get();
+        if (!isAnnouncedAfter(now)) {
+            List<Coverage.Period> present = List.copyOf(periods.get());
+            if (!announced.equals(Optional.of(present))) {
+                announce(present);
+            }
+            announcedAfter = now;
+        }
+        return LOOK_EVERY.toNanos();
+    }
+
+    /** A node without periods cannot answer for the moment, which may pass without a change. */
+    private boolean isAnnouncedAfter(Optional<LastingChanges> now) {
+        return now.isPresent()
+                && now.equals(announcedAfter)
+                && announced.filter(some -> !some.isEmpty()).isPresent();
+    }
+
+    private void announce(List<Coverage.Period> all) throws IOException {
+        announced = Optional.empty();
+        String text =
                 all.stream()
                         .skip(Math.max(0, all.size() - PERIODS_MAX))
                         .map(one -> one.after() + "-" + one.last() + "@" + one.endMillis())
                         .collect(Collectors.joining(" ", "covers ", ""));
-        if (announced.equals(lastAnnounced)
-                && System.nanoTime() - lastRunNanos < RUN_EVERY.toNanos()) {
-            return LOOK_EVERY.toNanos();
-        }
-        ProgramRun run =
-                ProgramRun.of(List.of("perl", script.toString(), announced), RUN_SECONDS_MAX);
+        ProgramRun run = ProgramRun.of(List.of("perl", script.toString(), text), RUN_SECONDS_MAX);
         if (run.status() != 0) {
             // Warnings of Proxmox's modules come before the script's own line.
             throw new UserException(
                     run.text().lines().reduce(script + " has failed", (first, last) -> last));
         }
-        lastAnnounced = announced;
-        lastRunNanos = System.nanoTime();
-        return LOOK_EVERY.toNanos();
+        announced = Optional.of(all);
+        renewedNanos = nanoClock.getAsLong();
     }
 
     @Override

@@ -20,7 +20,6 @@ import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
-import org.jpmxcfs.fuse.history.view.Coverage.Period;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.log.util.Polling;
@@ -338,7 +337,8 @@ class TabPerlTest {
         Path script = directory.resolve("watch.pl");
         String start = "use lib qw(%s %s); use StandIns;\n".formatted(MODULES, STAND_INS);
         String watching = Files.readString(Path.of("../src/proxmox-ui/watch.pl"));
-        try (TabWatch watch = new TabWatch(script, List::of)) {
+        try (TabWatch watch =
+                new TabWatch(script, List::of, Optional::empty, () -> true, () -> 0)) {
             Files.writeString(script, start + watching);
             watch.attempt();
             Optional<String> gone = watch.warning();
@@ -351,23 +351,6 @@ class TabPerlTest {
             assertEquals(
                     "announced jpmxcfs-history\n", CommandRun.of("perl", script.toString()).err());
         }
-    }
-
-    @Test
-    void shouldAnnounceAtTheNextLookOnlyIfThePeriodsHaveChanged() throws IOException {
-        Path script = directory.resolve("watch.pl");
-        Path log = directory.resolve("announced");
-        Files.writeString(
-                script, "open(my $log, '>>', '%s'); print $log qq($ARGV[0]\\n);".formatted(log));
-        List<Period> periods = new ArrayList<>(List.of(new Period(0, 9, 0)));
-        try (TabWatch watch = new TabWatch(script, () -> periods)) {
-            watch.attempt();
-            watch.attempt();
-            periods.add(new Period(12, 20, 0));
-            watch.attempt();
-        }
-
-        assertEquals(List.of("covers 0-9@0", "covers 0-9@0 12-20@0"), Files.readAllLines(log));
     }
 
     private static Handlers handlersOf(HistoryTab tab) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
@@ -72,6 +74,21 @@ public final class Handlers {
     /** Leaves the requests with this name to another process. Their replies are not parsed. */
     public void relay(String name, Relay relay) {
         relays.put(name, relay);
+    }
+
+    /** As {@link #relay}, for those requests of a type that {@code own} has no result for. */
+    public <Q extends Request<R>, R extends Record> void answerOrRelay(
+            Class<Q> type, Function<Q, Optional<R>> own, Relay relay) {
+        relay(
+                WireFormat.nameOf(type),
+                line -> {
+                    Optional<R> result =
+                            own.apply(
+                                    WireFormat.decodeRequest(WireFormat.parseRequest(line), type));
+                    return result.isPresent()
+                            ? WireFormat.encodeResult(result.get())
+                            : relay.pass(line);
+                });
     }
 
     /** Runs the handler of a request in the calling thread. */

@@ -79,9 +79,13 @@ public final class LinkRequests {
             NodeStatus.Server web,
             NodeStatus.Mail mail) {}
 
-    /** Asks for the findings of {@code check} in the present tree. */
+    /**
+     * Asks for the findings of {@code check} in the present tree.
+     *
+     * @param changeCount see {@link LastingChanges}; the result repeats it
+     */
     @JsonTypeName("check")
-    public record Check() implements Request<Checked> {}
+    public record Check(long changeCount) implements Request<Checked> {}
 
     /**
      * The result of a check.
@@ -89,7 +93,7 @@ public final class LinkRequests {
      * @param count the findings that are no hints
      * @param json the content of the hidden file {@code .jpmxcfs-check}
      */
-    public record Checked(long count, String json) {}
+    public record Checked(long count, String json, long changeCount) {}
 
     /** As {@link Request.AllowLogin}, with the user whom the daemon has identified. */
     @JsonTypeName("admit")
@@ -121,6 +125,21 @@ public final class LinkRequests {
     /** Asks whether more than locks and the status of HA services has changed after an entry. */
     @JsonTypeName("has-lasting-change")
     public record HasLastingChange(long index) implements Request<Verdict> {}
+
+    /** Asks whether what was derived from the tree earlier still holds. */
+    @JsonTypeName("count-lasting-changes")
+    public record CountLastingChanges() implements Request<LastingChanges> {}
+
+    /**
+     * Stays the same while only locks and the status of HA services change.
+     *
+     * @param isUpToDate false while an observer has lost track
+     */
+    public record LastingChanges(long count, boolean isUpToDate) {}
+
+    /** Renews the announcement for the History tab. The answer is no if its script must run. */
+    @JsonTypeName("renew-announcement")
+    public record RenewAnnouncement() implements Request<Verdict> {}
 
     /** Yes or no. */
     public record Verdict(boolean holds) {}

@@ -1,14 +1,15 @@
 package org.jpmxcfs.fuse.node;
 
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.mount.virtual.HiddenFile;
 
 /**
- * The hidden file {@code .jpmxcfs-check}: the findings of the last check, as JSON. A read starts
- * the next check, but does not wait for the history process.
+ * The hidden file {@code .jpmxcfs-check}: the findings of the last check, as JSON. After a change,
+ * a read starts the next check, but does not wait for the history process.
  */
-record CheckFile(HistoryGateway history) implements HiddenFile {
+record CheckFile(CheckResults checks, LongSupplier changeCount) implements HiddenFile {
     private static final String NOT_CHECKED =
             """
             {"findings":[{"place":"the tree","text":"is not checked yet; read this again, or run \
@@ -21,6 +22,7 @@ record CheckFile(HistoryGateway history) implements HiddenFile {
 
     @Override
     public byte[] content() {
-        return history.lastFindings().orElseGet(() -> NOT_CHECKED.getBytes(StandardCharsets.UTF_8));
+        return checks.lastFindings(changeCount.getAsLong())
+                .orElseGet(() -> NOT_CHECKED.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -121,8 +121,18 @@ final class HistoryChild {
     }
 
     /** Asks for a check, and returns the newest result after {@code wait} at most. */
-    Optional<Checked> check(Duration wait) {
-        return checked.refresh(new LinkRequests.Check(), wait);
+    Optional<Checked> check(long changeCount, Duration wait) {
+        return checked.refresh(new LinkRequests.Check(changeCount), wait);
+    }
+
+    /** The result of its last check, also of one that nobody has waited for. */
+    Optional<Checked> lastCheck() {
+        return checked.newest;
+    }
+
+    /** See {@link Report#defectCount}; 0 before its first report. */
+    long defectCount() {
+        return report.newest.map(Report::defectCount).orElse(0L);
     }
 
     /** Why the last check has failed or is overdue; empty if neither. */

@@ -13,7 +13,7 @@ import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whether the history process has work although nobody asks it. One thread. */
+/** Decides whether the history process has work although nobody asks it. */
 final class HistoryDemand {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryDemand.class);
 
@@ -23,8 +23,14 @@ final class HistoryDemand {
     /** Longer than the pause between two looks. */
     private static final Duration MAIL_DUE_FOR = Duration.ofMinutes(2);
 
-    /** The announcement of the History tab, which its script makes while the process runs. */
-    record Tab(Path script, ReportStore store) {}
+    /** Changes whenever a package is installed or removed. */
+    static final Path PACKAGE_LIST = Path.of("/var/lib/dpkg/status");
+
+    /** Two looks, since pveproxy needs some seconds to load what a package has brought. */
+    private static final Duration PACKAGES_NEW_FOR = Duration.ofMinutes(2);
+
+    /** The History tab, whose script announces this node and checks that Proxmox shows the tab. */
+    record Tab(Path script, Path packageList, ReportStore store) {}
 
     private final LongSupplier appliedIndex;
     private final LongPredicate hasLastingChangeAfter;
@@ -46,7 +52,10 @@ final class HistoryDemand {
         this.clock = clock;
     }
 
-    /** Whether there is new work. If not, it renews the announcement for an absent process. */
+    /**
+     * Whether there is new work. If not, it renews the announcement for an absent process. One
+     * thread.
+     */
     boolean look(boolean isRunning) {
         long index = appliedIndex.getAsLong();
         if (hasLastingChangeAfter.test(seenIndex) || index - seenIndex > BACKLOG_MAX) {
@@ -61,15 +70,24 @@ final class HistoryDemand {
         return Math.floorMod(seconds, Duration.ofDays(1).toSeconds()) < MAIL_DUE_FOR.toSeconds();
     }
 
-    /** False if there is none to renew: the package is new, or pmxcfs has restarted. */
-    private boolean renewAnnouncement() {
+    /**
+     * Renews the announcement of the tab, unless its script must run. That is so if pmxcfs has lost
+     * the announcement in a restart, and after a change of packages, which may break the tab.
+     */
+    synchronized boolean renewAnnouncement() {
         try {
             return tab.isEmpty()
                     || Files.notExists(tab.get().script())
-                    || tab.get().store().renewAnnouncement(clock.instant());
+                    || (tab.get().store().renewAnnouncement(clock.instant())
+                            && !isNew(tab.get().packageList()));
         } catch (IOException e) {
             LOG.debug("the announcement for the History tab is renewed later", e);
             return true;
         }
+    }
+
+    private boolean isNew(Path file) {
+        long ageMillis = clock.millis() - file.toFile().lastModified();
+        return Math.abs(ageMillis) < PACKAGES_NEW_FOR.toMillis();
     }
 }

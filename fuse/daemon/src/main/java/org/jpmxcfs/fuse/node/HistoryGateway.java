@@ -3,15 +3,14 @@ package org.jpmxcfs.fuse.node;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;
-import org.jpmxcfs.fuse.control.LinkRequests.Checked;
 import org.jpmxcfs.fuse.control.LinkRequests.Report;
 import org.jpmxcfs.fuse.control.LinkRequests.Role;
 import org.jpmxcfs.fuse.control.Request;
@@ -41,8 +40,6 @@ final class HistoryGateway implements AutoCloseable {
     /** For the start, and again for the answer: both are within the limit of the request. */
     private static final Duration VIEW_WITHIN = Duration.ofSeconds(7);
 
-    private static final Duration CHECK_WITHIN = Duration.ofSeconds(5);
-
     /** What systemd and the launcher have meant for the daemon alone. */
     private static final List<String> OWN_VARIABLES =
             List.of(
@@ -54,8 +51,7 @@ final class HistoryGateway implements AutoCloseable {
 
     private final NodeConfig config;
     private final HistorySupervisor supervisor;
-    private String findings = ""; // guarded by this
-    private volatile Optional<byte[]> findingsBytes = Optional.empty();
+    private final CheckResults checks;
 
     /**
      * A gateway whose process is not started yet.
@@ -80,14 +76,15 @@ final class HistoryGateway implements AutoCloseable {
                         changed -> HistoryChild.start(command(), begin, forChild, changed),
                         isRunning -> hasWork(demand, isRunning),
                         HistorySupervisor.Times.USUAL);
+        checks = new CheckResults(supervisor);
     }
 
     private boolean hasWork(HistoryDemand demand, boolean isRunning) {
-        boolean hasWork = isAlwaysNeeded() || demand.look(isRunning);
-        if (!hasWork && !isRunning) {
+        boolean hasWork = demand.look(isRunning || isAlwaysNeeded());
+        if (!hasWork) {
             Libc.trimHeap(); // the node is at rest
         }
-        return hasWork;
+        return hasWork || isAlwaysNeeded();
     }
 
     private static Role role(NodeConfig config) {
@@ -154,9 +151,13 @@ final class HistoryGateway implements AutoCloseable {
 
     // --- requests of the socket -----------------------------------------------------------------
 
-    /** Passes these requests of the daemon's socket on. */
-    void addRelays(Handlers socket) {
-        socket.relay("run", this::run);
+    /**
+     * Passes these requests of the daemon's socket on.
+     *
+     * @param shortcut runs the commands that need no history process
+     */
+    void addRelays(Handlers socket, Function<Request.Run, Optional<Request.Output>> shortcut) {
+        socket.answerOrRelay(Request.Run.class, shortcut, this::run);
         socket.relay("update-view", line -> relay(line, VIEW_WITHIN));
         for (String name :
                 List.of(
@@ -207,7 +208,7 @@ final class HistoryGateway implements AutoCloseable {
         NodeConfig.Services wanted = config.services();
         return new Report(
                 "",
-                0,
+                supervisor.retired().map(HistoryChild::defectCount).orElse(0L),
                 "",
                 wanted.baseline()
                         .map(path -> new NodeStatus.Baseline(path.toString(), null, trouble))
@@ -221,40 +222,8 @@ final class HistoryGateway implements AutoCloseable {
                         .orElse(null));
     }
 
-    /** The number of findings of {@code check}, within some seconds; empty before a result. */
-    Optional<Long> countFindings() {
-        supervisor.awaitStart(CHECK_WITHIN);
-        return check(CHECK_WITHIN).map(Checked::count);
-    }
-
-    private Optional<Checked> check(Duration wait) {
-        Optional<Checked> result = supervisor.ready().flatMap(child -> child.check(wait));
-        result.ifPresent(checked -> remember(checked.json()));
-        return result;
-    }
-
-    /** Why the last check has failed, if it has. */
-    Optional<String> checkTrouble() {
-        return supervisor
-                .ready()
-                .map(HistoryChild::checkTrouble)
-                .filter(trouble -> !trouble.isEmpty())
-                .map(trouble -> "the configuration cannot be checked: " + trouble);
-    }
-
-    /** The findings of the last check as JSON. Starts the next check, and does not wait for it. */
-    Optional<byte[]> lastFindings() {
-        supervisor.startSoon();
-        check(Duration.ZERO);
-        return findingsBytes;
-    }
-
-    /** All readers of one result share one array, which outlasts the process. */
-    private synchronized void remember(String json) {
-        if (!json.equals(findings)) {
-            findings = json;
-            findingsBytes = Optional.of(json.getBytes(StandardCharsets.UTF_8));
-        }
+    CheckResults checks() {
+        return checks;
     }
 
     @Override

@@ -84,6 +84,7 @@ final class HistorySupervisor implements AutoCloseable {
     private final BackgroundTask task;
 
     private volatile Optional<HistoryChild> child = Optional.empty();
+    private volatile Optional<HistoryChild> retired = Optional.empty();
     private volatile String failure = ""; // of the last process, until the next one has started
     private final AtomicLong failures = new AtomicLong();
     private volatile boolean isStopping;
@@ -170,6 +171,7 @@ final class HistorySupervisor implements AutoCloseable {
     /** Hides the process from requests, unless one has just come. */
     private synchronized boolean release() {
         if (neededNanos() <= 0) {
+            retired = child;
             child = Optional.empty();
         }
         return child.isEmpty();
@@ -223,6 +225,11 @@ final class HistorySupervisor implements AutoCloseable {
     /** The process, if it has started and has not ended. It may be frozen. */
     Optional<HistoryChild> ready() {
         return child.filter(running -> running.isReady() && !running.hasEnded());
+    }
+
+    /** The last process that was ended because it was idle. Its answers outlast it. */
+    Optional<HistoryChild> retired() {
+        return retired;
     }
 
     /** Starts the process at the first need, and waits until it is ready or has failed. */

@@ -101,9 +101,10 @@ final class NodeServices extends NodePart {
                         engine.patientFiles(),
                         () -> OpenPast.upTo(config.data(), storage.tree().appliedIndex()));
         changes = new ChangeSignal(() -> storage.tree().appliedIndex());
+        HistoryDemand demand = historyDemand();
         history =
                 new HistoryGateway(
-                        config, storage.tree().appliedIndex(), historyHandlers(), historyDemand());
+                        config, storage.tree().appliedIndex(), historyHandlers(demand), demand);
         metrics =
                 config.services()
                         .metrics()
@@ -127,7 +128,9 @@ final class NodeServices extends NodePart {
                 () -> storage.tree().appliedIndex(),
                 index -> storage.materializer().hasLastingChangeAfter(index),
                 config.services().dailyMail(),
-                Optional.of(new HistoryDemand.Tab(LinkRequests.TAB_SCRIPT, store))
+                Optional.of(
+                                new HistoryDemand.Tab(
+                                        LinkRequests.TAB_SCRIPT, HistoryDemand.PACKAGE_LIST, store))
                         .filter(tab -> isOfSystem()),
                 Clock.systemDefaultZone());
     }
@@ -135,7 +138,7 @@ final class NodeServices extends NodePart {
     /** The one handler of each request of the socket. */
     private void addHandlers() {
         addCommonHandlers(handlers);
-        history.addRelays(handlers);
+        history.addRelays(handlers, new HealthShortcut(config, this::health)::answer);
         handlers.answer(Request.AllowLogin.class, this::allowLogin);
         handlers.carryOut(Request.MountReadOnly.class, this::mountReadOnly);
         handlers.carryOut(Request.Verify.class, request -> engine.ordering().verify());
@@ -156,7 +159,7 @@ final class NodeServices extends NodePart {
     }
 
     /** The one handler of each request of the history process. */
-    private Handlers historyHandlers() {
+    private Handlers historyHandlers(HistoryDemand demand) {
         Handlers link = new Handlers();
         addCommonHandlers(link);
         link.answer(
@@ -170,6 +173,10 @@ final class NodeServices extends NodePart {
                 request ->
                         new LinkRequests.Verdict(
                                 storage.materializer().hasLastingChangeAfter(request.index())));
+        link.answer(LinkRequests.CountLastingChanges.class, request -> lastingChanges());
+        link.answer(
+                LinkRequests.RenewAnnouncement.class,
+                request -> new LinkRequests.Verdict(demand.renewAnnouncement()));
         link.answer(LinkRequests.Submit.class, this::submit);
         link.answer(
                 LinkRequests.ReadLog.class,
@@ -178,6 +185,12 @@ final class NodeServices extends NodePart {
                 LinkRequests.ReadChangeTimes.class,
                 request -> engine.metrics().orElseThrow().changeTimes());
         return link;
+    }
+
+    private LinkRequests.LastingChanges lastingChanges() {
+        return new LinkRequests.LastingChanges(
+                storage.materializer().lastingChangeCount(),
+                config.observed().isEmpty() || engine.ordering().sequencer().trouble().isEmpty());
     }
 
     private Outcome submit(LinkRequests.Submit request) throws IOException {
@@ -277,22 +290,27 @@ final class NodeServices extends NodePart {
                         new ClusterLogFile(engine::newestLogLines),
                         new RrdFile(() -> Names.toBytes(engine.entries().samplesText())),
                         new DebugFile(),
-                        new CheckFile(history),
+                        new CheckFile(
+                                history.checks(),
+                                () -> storage.materializer().lastingChangeCount()),
                         new StatusFile(this::status)));
     }
 
     private Health health() {
         history.report(Duration.ZERO); // first, so that a freeze shows after the next wait
-        Optional<Long> findings = history.countFindings();
+        long changeCount = storage.materializer().lastingChangeCount();
+        Optional<LinkRequests.Checked> checked = history.checks().awaitCheck(changeCount);
+        long findingCount = checked.map(LinkRequests.Checked::count).orElse(0L);
         LinkRequests.Report report = history.report(REPORT_WITHIN);
         Health health =
-                HealthCheck.of(
-                        status(report), isOfSystem(), storage.files(null), findings.orElse(0L));
-        Optional<String> checkTrouble = history.checkTrouble();
+                HealthCheck.of(status(report), isOfSystem(), storage.files(null), findingCount);
+        Optional<String> checkTrouble = history.checks().trouble();
         if (checkTrouble.isPresent()) {
             health = health.with(Level.WARNING, checkTrouble.get());
-        } else if (findings.isEmpty()) {
+        } else if (checked.isEmpty()) {
             health = health.with(Level.OK, "the configuration is not checked yet");
+        } else if (checked.get().changeCount() < changeCount) {
+            health = health.with(Level.OK, "the newest changes are not checked yet");
         }
         if (report.defectCount() > 0) { // it has no remedy, so it raises no alarm
             health =

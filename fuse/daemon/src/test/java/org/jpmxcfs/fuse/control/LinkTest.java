@@ -68,11 +68,11 @@ class LinkTest {
     void shouldRefuseAReplyThatIsTooLargeAndGoOn() throws IOException {
         childHandlers.answer(
                 LinkRequests.Check.class,
-                request -> new LinkRequests.Checked(1, "x".repeat(9 << 20)));
+                request -> new LinkRequests.Checked(1, "x".repeat(9 << 20), 0));
         childHandlers.carryOut(LinkRequests.Stop.class, request -> {});
         DaemonThreads.create("child", child::receive).start();
 
-        CompletableFuture<LinkRequests.Checked> large = daemon.askLater(new LinkRequests.Check());
+        CompletableFuture<LinkRequests.Checked> large = daemon.askLater(new LinkRequests.Check(0));
 
         Throwable refusal = assertThrows(ExecutionException.class, large::get).getCause();
         assertTrue(refusal instanceof RefusedException, refusal::toString);
@@ -110,13 +110,14 @@ class LinkTest {
 
     @Test
     void shouldFailAllRequestsOnceThePeerAnnouncesAHugeMessage() throws IOException {
-        CompletableFuture<LinkRequests.Checked> pending = daemon.askLater(new LinkRequests.Check());
+        CompletableFuture<LinkRequests.Checked> pending =
+                daemon.askLater(new LinkRequests.Check(0));
 
         toDaemon.sink().write(ByteBuffer.allocate(12).putLong(-1).putInt(1 << 30).flip());
 
         assertThrows(ExecutionException.class, pending::get);
         UserException later =
-                assertThrows(UserException.class, () -> daemon.ask(new LinkRequests.Check()));
+                assertThrows(UserException.class, () -> daemon.ask(new LinkRequests.Check(0)));
         assertEquals("the child has ended", later.getMessage());
     }
 }

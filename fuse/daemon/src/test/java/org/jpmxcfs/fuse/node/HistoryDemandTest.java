@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -51,7 +52,9 @@ class HistoryDemandTest {
             throws IOException {
         StatusEntries entries = new StatusEntries("node1", () -> 0);
         Path script = directory.resolve("watch.pl");
-        HistoryDemand.Tab tab = new HistoryDemand.Tab(script, new ReportStore.OfDaemon(entries));
+        HistoryDemand.Tab tab =
+                new HistoryDemand.Tab(
+                        script, directory.resolve("status"), new ReportStore.OfDaemon(entries));
         HistoryDemand demand = demand(Optional.empty(), Optional.of(tab));
         assertFalse(demand.look(false));
 
@@ -64,6 +67,23 @@ class HistoryDemandTest {
         assertEquals(
                 Optional.of(NOW.getEpochSecond() + "\0"),
                 entries.get("", ReportStore.HISTORY_KEY).map(Names::ofBytes));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "119, false", "120, true", "-86400, true"})
+    void shouldLetTheScriptCheckTheTabAfterAChangeOfPackages(
+            long ageSeconds, boolean isRenewed, @TempDir Path directory) throws IOException {
+        StatusEntries entries = new StatusEntries("node1", () -> 0);
+        entries.set(ReportStore.HISTORY_KEY, Names.toBytes("1\0"));
+        Path script = Files.createFile(directory.resolve("watch.pl"));
+        Path packages = Files.createFile(directory.resolve("status"));
+        Files.setLastModifiedTime(packages, FileTime.from(NOW.minusSeconds(ageSeconds)));
+        HistoryDemand.Tab tab =
+                new HistoryDemand.Tab(script, packages, new ReportStore.OfDaemon(entries));
+        HistoryDemand demand = demand(Optional.empty(), Optional.of(tab));
+
+        assertEquals(isRenewed, demand.renewAnnouncement());
+        assertEquals(!isRenewed, demand.look(false));
     }
 
     private HistoryDemand demand(Optional<LocalTime> mail, Optional<HistoryDemand.Tab> tab) {

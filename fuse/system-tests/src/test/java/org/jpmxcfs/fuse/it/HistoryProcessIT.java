@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -169,6 +170,40 @@ class HistoryProcessIT {
         assertTrue(health.out().contains("history process has not answered"), health::toString);
         assertTrue(changes.out().contains("web"), changes::toString);
         Workplace.awaitEnd(history);
+    }
+
+    @Test
+    void shouldRunHealthWithoutItAndSayThatTheLastCheckIsOutdated() throws IOException {
+        Until.holds("a check", () -> !healthWithoutJava().out().contains("not checked"));
+        Files.writeString(javaOptions, "-XX:+NoSuchOption");
+        daemon.historyProcess().destroyForcibly();
+        Until.holds("its failure", () -> !trouble().isEmpty());
+
+        Files.writeString(daemon.mount("nodes/node1/lrm_status"), "{}");
+        CommandRun beside = healthWithoutJava();
+        Files.writeString(daemon.mount("qemu-server/100.conf"), "name: web\n");
+        CommandRun after = healthWithoutJava();
+
+        assertEquals(1, beside.status(), beside::toString);
+        assertFalse(beside.out().contains("not checked"), beside::toString);
+        assertTrue(after.out().contains("the newest changes are not checked"), after::toString);
+    }
+
+    /** A daemon on a busy machine may run out of time, and leave it to Java. */
+    private CommandRun healthWithoutJava() {
+        List<String> command =
+                List.of(
+                        "env",
+                        "-u",
+                        "TZ",
+                        "JPMXCFS_JAVA_OPTS=-XX:+NoSuchOption",
+                        Daemon.launcher().toString(),
+                        "health",
+                        daemon.mount().toString());
+        return Polling.until(
+                CommandRun.LIMIT,
+                () -> CommandRun.of(CommandRun.LIMIT, command),
+                run -> !run.err().contains("NoSuchOption"));
     }
 
     @Test

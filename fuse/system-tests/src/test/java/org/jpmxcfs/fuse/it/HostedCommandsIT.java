@@ -54,6 +54,7 @@ class HostedCommandsIT {
                 "history MOUNT/storage.cfg --patch",
                 "log --data-dir=DATA",
                 "check MOUNT",
+                "health MOUNT",
                 "health MOUNT --json"
             })
     void shouldPrintTheSameWithoutJava(String line) {

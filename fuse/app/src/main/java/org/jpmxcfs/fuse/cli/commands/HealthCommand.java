@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
@@ -17,7 +16,6 @@ import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
-import org.jpmxcfs.fuse.health.HealthReport;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -89,10 +87,6 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
             Facts.printJson(StatusJson.tree(health), out);
             return;
         }
-        String reasons =
-                health.reasons().stream()
-                        .map(HealthReport.Finding::text)
-                        .collect(Collectors.joining("; "));
         String level = health.level().name();
         String shown =
                 switch (health.level()) {
@@ -100,7 +94,6 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
                     case WARNING, UNKNOWN -> terminal.yellow(level);
                     case CRITICAL -> terminal.red(level);
                 };
-        String state = reasons.isEmpty() ? activity : activity + "; " + reasons;
-        out.println(shown + ": " + (health.level() == HealthReport.Level.OK ? state : reasons));
+        out.println(shown + ": " + health.text(activity));
     }
 }

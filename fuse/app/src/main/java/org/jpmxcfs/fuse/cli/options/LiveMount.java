@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.MountedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
+import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.DaemonWait;
 import org.jpmxcfs.fuse.machine.MountPoints;
@@ -334,7 +335,7 @@ public record LiveMount(Path point, NodeStatus status) {
 
     /** What a healthy daemon does, in one word. */
     public String activity() {
-        return isObserved() ? "recording" : "serving";
+        return Health.activity(isObserved());
     }
 
     /** The files of the tree; a witness or standby has none, only a bare directory. */

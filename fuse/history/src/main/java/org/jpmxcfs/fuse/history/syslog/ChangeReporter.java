@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
@@ -38,6 +39,9 @@ public final class ChangeReporter implements AutoCloseable {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int BUSY_TRIES = 100;
 
+    /** The position also passes locks and HA's status, before retention deletes their entries. */
+    private static final int SKIPPED_ROUNDS_MAX = 60;
+
     /** A stop does not wait for a view that is being built. */
     private static final Duration READ_WITHIN = Duration.ofSeconds(10);
 
@@ -59,6 +63,7 @@ public final class ChangeReporter implements AutoCloseable {
     private final String socket;
     private final HistoryService history;
     private final LongSupplier appliedIndex;
+    private final LongPredicate hasLastingChangeAfter;
     private final SentPosition position;
     private final Subscription subscription;
     private final BackgroundTask task =
@@ -74,6 +79,8 @@ public final class ChangeReporter implements AutoCloseable {
      *
      * @param isForAllNodes whether the other nodes report nothing themselves
      * @param appliedIndex all entries up to it are final
+     * @param hasLastingChangeAfter whether more than locks and the status of HA services has
+     *     changed after an entry
      * @param startIndex the entry to begin after if no change was ever sent
      */
     public ChangeReporter(
@@ -82,6 +89,7 @@ public final class ChangeReporter implements AutoCloseable {
             Path socket,
             HistoryService history,
             LongSupplier appliedIndex,
+            LongPredicate hasLastingChangeAfter,
             long startIndex,
             Subscription subscription)
             throws IOException {
@@ -91,6 +99,7 @@ public final class ChangeReporter implements AutoCloseable {
         this.socket = socket.toString();
         this.history = history;
         this.appliedIndex = appliedIndex;
+        this.hasLastingChangeAfter = hasLastingChangeAfter;
         this.position = new SentPosition(history.data(), startIndex);
     }
 
@@ -106,13 +115,27 @@ public final class ChangeReporter implements AutoCloseable {
 
     /** Reports changes until this is closed. */
     private long follow() throws IOException {
+        int skippedCount = SKIPPED_ROUNDS_MAX;
         while (!task.isStopped()) {
+            if (skippedCount < SKIPPED_ROUNDS_MAX && hasNothingToSend()) {
+                skippedCount++;
+                task.rest(POLL_NANOS);
+                continue;
+            }
+            skippedCount = 0;
             long messageCount = sendBatch(false);
             task.recovered();
             task.rest(Math.max(POLL_NANOS, POLL_NANOS * messageCount / RATE_MAX));
         }
         sendBatch(true); // what came before the stop
         return BackgroundTask.END;
+    }
+
+    private boolean hasNothingToSend() {
+        Position sent = position.get();
+        return obstacle.isEmpty()
+                && sent.held().isEmpty()
+                && !hasLastingChangeAfter.test(sent.index());
     }
 
     /** Returns the number of messages that were sent. */

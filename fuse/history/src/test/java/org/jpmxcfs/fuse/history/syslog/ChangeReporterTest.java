@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
@@ -39,6 +40,8 @@ class ChangeReporterTest {
     private HistoryService.Resident history;
     private ChangeReporter reporter;
     private boolean isForAllNodes;
+    private final AtomicInteger readingCount = new AtomicInteger();
+    private final AtomicInteger lookCount = new AtomicInteger();
 
     @BeforeEach
     void open() throws IOException {
@@ -232,6 +235,23 @@ class ChangeReporterTest {
     }
 
     @Test
+    void shouldLeaveTheHistoryUnreadWhileOnlyHaWrites() throws IOException {
+        node.makeDirectory("ha");
+        start();
+        Until.holds("a look", () -> lookCount.get() > 0);
+
+        node.write("ha/manager_status", "{}");
+        int before = lookCount.get();
+        Until.holds("further looks", () -> lookCount.get() > before + 1);
+
+        assertEquals(1, readingCount.get());
+        node.makeDirectory("lasting");
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "lasting");
+        }
+    }
+
+    @Test
     void shouldKeepHeldChangesOverARestart() throws IOException {
         Subscription.Position position = new Subscription.Position(1, List.of(1L));
 
@@ -253,7 +273,14 @@ class ChangeReporterTest {
                         isForAllNodes,
                         socket,
                         history,
-                        applied,
+                        () -> {
+                            readingCount.incrementAndGet();
+                            return applied.getAsLong();
+                        },
+                        index -> {
+                            lookCount.incrementAndGet();
+                            return node.materializer.hasLastingChangeAfter(index);
+                        },
                         applied.getAsLong(),
                         subscription);
         reporter.start();
