@@ -35,16 +35,18 @@ public final class PacedCalls {
             return "%s, calls %d to %d".formatted(name().toLowerCase(Locale.ROOT), first, last);
         }
 
-        void run(Path mount) throws IOException {
-            Path file = mount.resolve("paced.cfg");
+        /** Each mount has its own name, since two may show one tree, and one of them may lag. */
+        void run(Path mount, String name) throws IOException {
+            Path file = mount.resolve(name);
             switch (this) {
                 case SAVE -> {
-                    Path temporary = mount.resolve("paced.cfg.tmp.1");
+                    Path temporary = mount.resolve(name + ".tmp.1");
                     Files.write(temporary, CONTENT, StandardOpenOption.CREATE_NEW);
                     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
                 }
                 case READ -> Files.readAllBytes(file);
-                case LOCK -> Files.delete(Files.createDirectory(mount.resolve("priv/lock/paced")));
+                case LOCK ->
+                        Files.delete(Files.createDirectory(mount.resolve("priv/lock/" + name)));
             }
         }
     }
@@ -107,9 +109,12 @@ public final class PacedCalls {
         }
         for (int i = 0; i < times; i++) {
             for (Call call : Call.values()) {
-                for (int mount = 0; mount < mounts.size(); mount++) {
+                for (int turn = 0; turn < mounts.size(); turn++) {
+                    // In one Corosync cluster, the second caller finds the token already moving.
+                    int mount = (i + turn) % mounts.size();
+                    String name = "paced" + mount;
                     long begin = System.nanoTime();
-                    call.run(mounts.get(mount));
+                    call.run(mounts.get(mount), name);
                     long end = System.nanoTime();
                     nanos.get(call)[mount][i] = end - begin;
                     LockSupport.parkNanos(pause.toNanos());
