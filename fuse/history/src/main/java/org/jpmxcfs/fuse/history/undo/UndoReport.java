@@ -46,8 +46,8 @@ public record UndoReport(
      */
     public record Listed(
             long number, String changeName, long timeMillis, String user, String reason) {
-        private static Listed of(ChangeHead head, String reason) {
-            String user = head.by().isKnown() ? new AuthorText().user(head.by()) : head.node();
+        static Listed of(ChangeHead head, String reason) {
+            String user = head.by().isKnown() ? new AuthorText().user(head.by()) : head.author();
             return new Listed(
                     head.number(),
                     head.name().map(ChangeName::toString).orElse(null),
