@@ -65,6 +65,8 @@
     <it.groups/>
     <!-- Tags of integration tests that run only when they are named. -->
     <it.excluded>long</it.excluded>
+    <!-- Tags of unit tests that do not run. `fuse/bin/jpmxcfs test` sets it to "slow". -->
+    <test.excluded/>
     <!-- What a warning of the compiler does. -->
     <warnings.end>-Werror</warnings.end>
   </properties>
@@ -411,6 +413,7 @@
           <configuration>
             <!-- Half of the time the tests wait: for time-outs, processes or the disk. -->
             <forkCount>4</forkCount>
+            <excludedGroups>${test.excluded}</excludedGroups>
             <!-- The same order everywhere. It begins the classes that wait longest early, beside those that compute. -->
             <runOrder>reversealphabetical</runOrder>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>

@@ -154,7 +154,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>computing</excludedGroups>
+              <excludedGroups>computing,${test.excluded}</excludedGroups>
               <forkCount>2</forkCount>
             </configuration>
           </execution>

@@ -305,7 +305,7 @@ make_packages() {
 
 # Reads the arguments of `test`: sets for_maven to those that Maven gets, and tests to the short or the whole suite.
 choose_tests() {
-    local word last='' modules
+    local word last='' modules slow=(-Dtest.excluded=slow)
     tests=short
     # To Maven, fuse is only the parent of these.
     modules=$(IFS=, && set -- fuse/{app,base,cluster,daemon,history,mount,proxmox,system-tests} && echo "$*")
@@ -319,11 +319,12 @@ choose_tests() {
             --all) tests=whole ;;
             # Who names a test wants that one.
             -Dit.test=*) tests=whole for_maven+=("$word" -Dit.excluded=) ;;
+            -Dtest=*) slow=() for_maven+=("$word") ;;
             *) for_maven+=("$word") ;;
         esac
     done
     # The tag of JUnit on each test that mounts and belongs to the short suite; a fifth of the simulated clusters.
-    [[ $tests == whole ]] || for_maven=(-Dit.groups=short -Dsimulation.seeds=200 "${for_maven[@]}")
+    [[ $tests == whole ]] || for_maven=(-Dit.groups=short "${slow[@]}" -Dsimulation.seeds=200 "${for_maven[@]}")
 }
 
 # Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SabotageTest {
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void shouldBeNoticedWithinItsSeeds(SabotageKind kind) throws ClassNotFoundException {
         assertTrue(
                 kind.find().isPresent(),

@@ -23,6 +23,7 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.EntryCodec;
 import org.jpmxcfs.log.model.MutationCodec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class DamageTest {
     private final ManualClock clock = new ManualClock();
 
     @Test
+    @Tag("slow")
     void shouldNoticeEveryFlippedByteOfARecord() throws Exception {
         // given
         write(1);

@@ -13,6 +13,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.RandomEntries;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class TwoProcessesTest {
     @TempDir Path temp;
 
     @Test
+    @Tag("slow")
     void shouldKeepEveryToldEntryWhenTheWriterIsKilled() throws Exception {
         long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
@@ -48,6 +50,7 @@ class TwoProcessesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowAWriterInAnotherProcessAcrossItsDeath() throws Exception {
         long told;
         ReadOnlyJournal journal;

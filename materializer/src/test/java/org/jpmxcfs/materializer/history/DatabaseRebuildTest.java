@@ -21,6 +21,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class DatabaseRebuildTest {
     @TempDir Path dir;
 
     @Test
+    @Tag("slow")
     void shouldHoldNoContentsInMemoryThatAreStored() throws IOException {
         // given
         LargeFiles files = new LargeFiles();

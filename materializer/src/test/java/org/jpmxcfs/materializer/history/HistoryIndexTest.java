@@ -40,6 +40,7 @@ import org.jpmxcfs.materializer.tree.TreeDifference;
 import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithTheEntries() throws IOException {
         // given
         long seed = TestSeed.get();
@@ -512,6 +514,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStoreNoChangesOfFilesThatAreRewrittenAllTheTime() throws IOException {
         // given
         indexing = indexer(10);
@@ -631,6 +634,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadNoneOfTheEntriesBetweenTwoDistantStates() throws IOException {
         // given
         write(new Random(7), 3_000);

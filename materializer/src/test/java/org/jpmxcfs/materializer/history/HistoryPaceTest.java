@@ -15,6 +15,7 @@ import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class HistoryPaceTest {
     @TempDir Path dir;
 
     @Test
+    @Tag("slow")
     void shouldReadTheHistoryOfAFileInAFewScans() throws Exception {
         // given
         writeJournal();

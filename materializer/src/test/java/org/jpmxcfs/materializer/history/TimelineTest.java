@@ -32,6 +32,7 @@ import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.RandomMutations;
 import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -239,6 +240,7 @@ class TimelineTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotNeedMoreSpaceForALongerHistory() throws Exception {
         // given
         byte[] content = new byte[Limits.FILE_BYTES_MAX];

@@ -16,6 +16,7 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.sqlite.CommitReader.Commit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ class CommitReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "FULL"})
+    @Tag("slow")
     void shouldFindEachChangeOnceAlsoOverCheckpoints(String autoVacuum) throws Exception {
         long seed = TestSeed.get();
         Random random = new Random(seed);

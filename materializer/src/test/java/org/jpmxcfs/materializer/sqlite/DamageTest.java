@@ -21,6 +21,7 @@ import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.tree.Changes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -153,6 +154,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindEveryFlippedBitThatMatters() throws IOException {
         // given
         byte[] intact = Files.readAllBytes(file());

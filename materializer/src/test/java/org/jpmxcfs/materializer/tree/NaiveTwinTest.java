@@ -11,6 +11,7 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.views.Guest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ class NaiveTwinTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("slow")
     void shouldAgreeWithNaiveTreeWhateverIsFlushedAndEvicted(long seed) {
         // given
         Random random = new Random(seed);

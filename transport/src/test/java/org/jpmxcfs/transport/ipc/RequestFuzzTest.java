@@ -14,6 +14,7 @@ import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.Client.Access;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed is taken from the property {@code seed}, so that a failure can be run again. */
@@ -39,6 +40,7 @@ class RequestFuzzTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerWhenBytesAreRandom() {
         Client[] clients = {ROOT, new Client(0, 2, Access.READ_ONLY)};
         for (int i = 0; i < ROUNDS; i++) {
@@ -48,6 +50,7 @@ class RequestFuzzTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveAnswerOrErrnoWhenGoodMessagesAreBent() {
         List<byte[]> good =
                 List.of(

@@ -9,6 +9,7 @@ import javax.net.ssl.SSLServerSocket;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.wire.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node of this version and one that speaks another protocol, or cannot read every message. */
@@ -50,6 +51,7 @@ class OtherVersionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeLoggedOnceWhileItClosesEachConnectionOnWhichItCannotReadAMessage()
             throws IOException {
         try (LogLines log = new LogLines();

@@ -21,6 +21,7 @@ import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.wire.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that are linked, and then do not read or do not answer. */
@@ -103,6 +104,7 @@ class SilentPeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTestAnIdleConnectionAndCloseItWithoutAnAnswer() throws IOException {
         try (SSLServerSocket server = RawTls.listen(silent);
                 TestNode one = new TestNode(cluster.identity(1))) {

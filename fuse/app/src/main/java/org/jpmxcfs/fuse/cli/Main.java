@@ -148,7 +148,7 @@ public final class Main implements CommandHost.Program {
             name = "test",
             description = {
                 "Run the tests, in a checkout of the sources only.",
-                "Without --all: every unit test, and on real mounts a crash, a restore, a cluster of"
+                "Without --all: the quick unit tests, and on real mounts a crash, a restore, a cluster of"
                         + " three and the commands of README."
             },
             footer = {"  fuse/bin/jpmxcfs test", "  fuse/bin/jpmxcfs test --all -pl log -am"})

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class RestoredMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeItsPlaceAgainAndNeverDecideAlone() throws Exception {
         // given three members, and archives of two of them
         Running first = members.found();

@@ -460,12 +460,13 @@ class LauncherTest {
     @Test
     void shouldRunTheWholeSuiteOrANamedTestWhereItIsAsked() throws Exception {
         assertEquals(
-                "short: -Dit.groups=short -Dsimulation.seeds=200 -pl log -am",
+                "short: -Dit.groups=short -Dtest.excluded=slow -Dsimulation.seeds=200 -pl log -am",
                 chosenTests("-pl log -am"));
         assertEquals("whole: -pl log -am", chosenTests("-pl log --all -am"));
         assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));
         assertEquals("whole: -pl fuse/mount -am", chosenTests("-pl fuse/mount -am --all"));
         assertEquals("whole: -Dit.test=MountIT -Dit.excluded=", chosenTests("-Dit.test=MountIT"));
+        assertFalse(chosenTests("-Dtest=OverloadTest").contains("slow"));
     }
 
     private static String chosenTests(String arguments) throws Exception {

@@ -50,6 +50,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class NewerProxmoxTest {
     private int undoneCount;
 
     @Test
+    @Tag("slow")
     void shouldShowKeepAndNotJudgeWhatIsUnknown() throws IOException {
         List<Step> day = RecordedHistory.read("proxmox-day");
         List<Step> events = RecordedHistory.read("proxmox-events");

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.log.util.FileTree;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -263,12 +264,14 @@ class DamageMatrixTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("journals")
+    @Tag("slow")
     void shouldJudgeADamagedJournal(Case damage) throws Exception {
         assertVerdict(damage);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("databases")
+    @Tag("slow")
     void shouldJudgeADamagedDatabase(Case damage) throws Exception {
         assertVerdict(damage);
     }

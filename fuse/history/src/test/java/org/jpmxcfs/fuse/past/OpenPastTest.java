@@ -30,6 +30,7 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Selection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -201,6 +202,7 @@ class OpenPastTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRestoreTheExactTree() throws IOException {
         // given: a guest and a directory that moved, a file that became a directory, new ones
         node.delete(GUEST);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.transport.seeds.Seeds;
 import org.jpmxcfs.transport.seeds.Violation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ class CpgSimulationTest {
 
     /** Corosync may tell some members only that others have come back. */
     @Test
+    @Tag("slow")
     void shouldComeToRestWhereMembersSeeDifferentMembers() {
         CpgTally tally = new CpgTally();
 

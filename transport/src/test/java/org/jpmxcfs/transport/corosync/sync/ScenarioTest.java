@@ -18,6 +18,7 @@ import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.transport.corosync.wire.Envelope;
 import org.jpmxcfs.transport.corosync.wire.MessageType;
 import org.jpmxcfs.transport.corosync.wire.WireRow;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,6 +47,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
+    @Tag("slow")
     void shouldDoWhatTheRecordedDaemonDid(String name) {
         ScenarioReplay replay = new ScenarioReplay(name);
 

@@ -13,6 +13,7 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.corosync.wire.LogRing;
 import org.jpmxcfs.transport.corosync.wire.WireLogLine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SharedLogTest {
@@ -35,6 +36,7 @@ class SharedLogTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBringAllNodesToTheSameLog() {
         for (int round = 0; round < 50; round++) {
             List<SharedLog> logs = List.of(new SharedLog(), new SharedLog(), new SharedLog());

@@ -42,6 +42,7 @@ import org.jpmxcfs.transport.ipc.RecordingSequencer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -281,6 +282,7 @@ class QbServerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnWhenSixtyClientsAreKilled() throws Exception {
         // given
         view.with("small", "x").with("large", new byte[LARGEST_DATA]);
@@ -362,6 +364,7 @@ class QbServerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerWhenMessagesAreRandom() throws IOException {
         long seed = TestSeed.get();
         Random random = new Random(seed);
@@ -417,6 +420,7 @@ class QbServerTest {
 
     /** libqb closes its socket twice then: by the second time it may be somebody else's file. */
     @Test
+    @Tag("slow")
     void shouldCloseNoFileOfOthersWhenNameIsTaken() throws Exception {
         // given
         AtomicBoolean isOver = new AtomicBoolean();

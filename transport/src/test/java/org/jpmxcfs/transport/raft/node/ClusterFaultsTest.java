@@ -28,6 +28,7 @@ import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ class ClusterFaultsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
+    @Tag("slow")
     void shouldLoseNothingAcknowledgedWhenNodesDie(int count) throws Exception {
         long seed = TestSeed.get();
         System.out.println("kills of " + count + " nodes, seed " + seed);
@@ -98,6 +100,7 @@ class ClusterFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseNothingAcknowledgedOnBadLinks() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             AtomicInteger turn = new AtomicInteger();
@@ -194,6 +197,7 @@ class ClusterFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseQuorumAndLetChangesWaitWhileItsDiskHangs() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Future<Outcome>> callers = new ArrayList<>();

@@ -24,6 +24,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer.ChangeWatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,7 @@ class ClusterSequencerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseAtOnceWithoutQuorum() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory, 3)) {
             TestNode lonely = cluster.leader();

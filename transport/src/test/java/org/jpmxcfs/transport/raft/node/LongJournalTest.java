@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.Durability;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class LongJournalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSendAllEntriesToANodeThatWasAway() throws Exception {
         startBoth();
         restartBoth();

@@ -31,6 +31,7 @@ import org.jpmxcfs.transport.pki.Authority;
 import org.jpmxcfs.transport.pki.Keys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotElectAnybodyUnderAFlood() throws Exception {
         // given
         long term = nodes.get(0).status().term();

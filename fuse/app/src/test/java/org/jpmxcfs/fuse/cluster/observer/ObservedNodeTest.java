@@ -36,6 +36,7 @@ import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -390,6 +391,7 @@ class ObservedNodeTest {
         "qmstart, 0, moved, node3",
         "qmstart, 0, recovered, pve-ha-crm"
     })
+    @Tag("slow")
     void shouldNameAUserOfTheClusterLogOnlyIfThatIsCertain(
             String logged, long ageSeconds, String change, String expected) throws Exception {
         // given

@@ -19,6 +19,7 @@ import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class NodeRemovalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFinishWhereverItWasKilled() throws Exception {
         // given
         long first = StoppedMachine.lastIndex(machine) + 1;

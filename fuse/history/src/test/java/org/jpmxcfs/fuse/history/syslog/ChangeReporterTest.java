@@ -24,6 +24,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -188,6 +189,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldShortenAPathThatIsTooLongForAMessage() throws IOException {
         // given a directory whose path has 150 KB
         String name = "d".repeat(250);

@@ -23,6 +23,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.history.LateAuthor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ class SameChangesTest {
 
     @ParameterizedTest
     @MethodSource("histories")
+    @Tag("slow")
     void shouldGroupAlikeWheneverAuthorsArrive(int history) throws IOException {
         assertGroupedAlike(TestSeed.get() + history);
     }

@@ -31,6 +31,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +54,7 @@ class ViewPropertyTest {
 
     @ParameterizedTest
     @MethodSource("histories")
+    @Tag("slow")
     void shouldSayWhatTheFilesSayAtEachEntry(int history) throws IOException {
         random = new Random(TestSeed.get() + history);
         try (ClusterStory written = new ClusterStory(dir)) {

@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the kernel is answered and notified of while other nodes change the tree. */
@@ -420,6 +421,7 @@ class KernelMountTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveDescriptorsToRootWhenAnotherUserHasTooMany() throws IOException {
         try (FakeKernel kernel = kernel(ChangeScope.SHARED)) {
             // given

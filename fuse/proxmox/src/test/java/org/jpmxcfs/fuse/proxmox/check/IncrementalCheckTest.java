@@ -25,6 +25,7 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class IncrementalCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindWhatAFullCheckFindsAfterEachRandomChange() throws Exception {
         RandomConfig config = new RandomConfig(TestSeed.random());
         TreeCheck follower = new TreeCheck(node::tree, "a");

@@ -22,6 +22,7 @@ import org.jpmxcfs.transport.corosync.sync.MemoryTree.Rules;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
 import org.jpmxcfs.transport.corosync.wire.WireRow;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class MixedVersionsTest {
     /** The layout has a letter for each node, from the lowest: j for jpmxcfs, p for pmxcfs. */
     @ParameterizedTest
     @CsvSource({"OLD, jp", "OLD, pjj", "OLD, jjpp", "NEW, jp", "NEW, pjj", "NEW, jjpp", "NEW, jjj"})
+    @Tag("slow")
     void shouldConvergeAndKeepEveryAcknowledgedChange(Rules rules, String layout) throws Exception {
         start(rules, layout);
 

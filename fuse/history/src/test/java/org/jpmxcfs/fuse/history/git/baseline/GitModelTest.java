@@ -17,6 +17,7 @@ import java.util.stream.LongStream;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.util.UserException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,6 +79,7 @@ class GitModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("slow")
     void shouldLoseNoDecisionAndBringNoneBack(long seed) throws IOException {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         try (StoredNode opened = StoredNode.open(root.resolve("data"))) {
