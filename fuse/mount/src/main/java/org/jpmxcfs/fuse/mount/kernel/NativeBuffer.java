@@ -40,9 +40,9 @@ final class NativeBuffer {
         return memory.capacity();
     }
 
-    /** A new view of the memory. */
+    /** A new view of the memory, in the kernel's byte order. */
     ByteBuffer bytes() {
-        return memory.duplicate();
+        return memory.duplicate().order(memory.order());
     }
 
     /** The number at this offset, in the kernel's byte order. */
