@@ -8,8 +8,11 @@ import org.junit.jupiter.api.Test;
 
 /** What members do while nobody uses them. */
 class IdleMembersIT {
-    /** In 20 seconds: 240 for heartbeats, their answers and a timer, the others for Java. */
-    private static final int WAKE_UPS_MAX = 310;
+    /**
+     * The leader in 20 seconds: 133 heartbeats, as many answers if its two followers answer in
+     * turns, and about 45 for pings, its lease and Java. One more timer of 200 ms would add 100.
+     */
+    private static final int WAKE_UPS_MAX = 360;
 
     @Test
     void shouldWakeUpForLittleMoreThanHeartbeats() throws IOException {
