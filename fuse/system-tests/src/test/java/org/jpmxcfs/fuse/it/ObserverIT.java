@@ -407,6 +407,7 @@ class ObserverIT {
         Until.holds(
                 "caught up",
                 () -> run(launcher("history")).out().contains("changed while the disk was full"));
+        Until.holds("checked", () -> !run(launcher("health")).out().contains("not checked yet"));
         assertEquals("OK: recording\n", run(launcher("health")).out());
         observer.destroy();
         assertEquals(0, observer.waitFor());

@@ -98,7 +98,8 @@ class ProxmoxUpdateIT {
         String version = system.sh("cat /etc/pve/.version");
         assertTrue(version.contains("\"made-up.cfg\": 1"), version);
         String health = system.run("jpmxcfs", "health").requireSuccess().out();
-        assertTrue(health.endsWith("does not check: made-up.cfg\n"), health);
+        assertTrue(
+                health.matches(".*does not check: made-up.cfg(; .* not checked yet)?\n"), health);
 
         // and
         system.reboot();
