@@ -348,6 +348,7 @@ final class SettingTable {
             saferemove-stepsize         text             tab
             saferemove_throughput       text             tab
             server                      text             all     place
+            server2                     text             all     place
             share                       text             all     place
             shared                      boolean          all     availability adjustable
             skip-cert-verification      boolean          tab
@@ -359,8 +360,10 @@ final class SettingTable {
             tagged_only                 boolean          tab
             target                      text             all     place
             thinpool                    text             all     place
+            transport                   text             tab
             username                    text             tab
             vgname                      text             all     place
+            volume                      text             all     place
             zfs-base-path               text             tab
 
             [multipath]
@@ -554,10 +557,10 @@ final class SettingTable {
             acl allow-extension-on-regenerate allow-subdomains backup base64 case-sensitive
             default-to-max-lifetime deny-write detect_zeroes direct-io disallow-expiry-extension
             enabled enforce expose-acl expose-xattr firewall foldersharing force_rw_sys freeze-fs
-            fstrim_cloned_disks fuse ha-auto-rebalance ha-rebalance-on-start hidden host-managed
-            host-tunnel iothread keep-all keepattrs keyctl legacy-igd link_down mknod nesting pcie
-            pre-enrolled-keys quota replicate require-expiry require-privilege-separation ro rombar
-            scsiblock shared snapshot ssd unique usb3 x-vga
+            freeze-fs-on-backup fstrim_cloned_disks fuse ha-auto-rebalance ha-rebalance-on-start
+            hidden host-managed host-tunnel iothread keep-all keepattrs keyctl legacy-igd link_down
+            mknod nesting pcie pre-enrolled-keys quota replicate require-expiry
+            require-privilege-separation ro rombar scsiblock shared snapshot ssd unique usb3 x-vga
             """;
 
     /** The options that describe the content of a volume: enrolled certificates, and its size. */
