@@ -29,6 +29,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.fuse.tab.TabChanges.Setting;
@@ -138,7 +139,10 @@ public record TabPlan(
         return new TabPlan(source, edits, steps, commandFor(change), steps.isEmpty(), "");
     }
 
-    /** Whether all that a change has touched is as it was before, whatever else came later. */
+    /**
+     * Whether all that a change has touched is as it was before, whatever else came later. What is
+     * retired may live on in another form.
+     */
     static boolean isOutOfEffect(Change change, SharedFiles tree) throws IOException {
         for (ChangedFile file : change.files()) {
             Optional<ObjectFile> present =
@@ -146,7 +150,9 @@ public record TabPlan(
             List<ObjectChange> edits = new ArrayList<>(file.objects());
             change.cleanups().forEach(cleanup -> edits.remove(cleanup.dropped()));
             for (ObjectChange edit : edits) {
-                if (present.isEmpty() || !isAsBefore(edit, present.get().find(edit.key()))) {
+                if (present.isEmpty()
+                        || !isAsBefore(edit, present.get().find(edit.key()))
+                        || !Retired.lostIn(edit.reversed()).isEmpty()) {
                     return false;
                 }
             }

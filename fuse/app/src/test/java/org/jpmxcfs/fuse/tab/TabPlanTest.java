@@ -112,7 +112,6 @@ class TabPlanTest {
                     user.cfg; acl:1:/pool/p:bob@pve:PVEAdmin:; pool:p::::~acl:1:/pool/p:bob@pve:PVEAdmin:; also remove the permissions
                     user.cfg; user:eve@pve:1:0::::::; ''; an object of the kind user is created
                     user.cfg; pool:1st::::; ''; no pool whose id does not begin with a letter
-                    user.cfg; role:R:VM.Audit,VM.Monitor:; ''; has retired
                     jobs.cfg; vzdump: 1st; ''; no job whose id does not begin with a letter
                     jobs.cfg; vzdump: j~ protected 1; vzdump: j; protected only together with storage
                     storage.cfg; dir: aa~ path /a; dir: aa~ path /b; no safe request sets path

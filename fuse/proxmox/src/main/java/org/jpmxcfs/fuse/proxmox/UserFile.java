@@ -25,9 +25,6 @@ public final class UserFile {
     /** The user who exists without a line. */
     public static final String ROOT = "root@pam";
 
-    /** Privileges that a release of Proxmox VE has removed. */
-    public static final Set<String> RETIRED_PRIVILEGES = Set.of("VM.Monitor");
-
     /** The field that holds all that follows the known ones, with the colons between. */
     public static final String EXTRA_FIELDS = "extra-fields";
 

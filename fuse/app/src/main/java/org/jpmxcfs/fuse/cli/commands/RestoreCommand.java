@@ -34,7 +34,6 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.TimeText;
-import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
@@ -239,7 +238,9 @@ public final class RestoreCommand extends PrintingCommand {
         RestorationPlan plan = planned.plan();
         PrintWriter people = json.isWanted() ? err : out;
         List<PlanPreview.Item> items = PlanPreview.of(plan);
-        List<String> findings = plan.newFindings().stream().map(ConfigCheck.Finding::line).toList();
+        List<String> findings = new ArrayList<>();
+        plan.newFindings().forEach(finding -> findings.add(finding.line()));
+        findings.addAll(plan.retiredFindings());
         // Scripts read the lines of the actions, so those stay alone on standard output.
         new PlanOutput(isDry ? people : err).preview(items, plan.notes(), findings);
         if (plan.actions().isEmpty()) {

@@ -7,6 +7,7 @@ import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 
 /**
@@ -168,12 +169,17 @@ public sealed interface Event {
     /**
      * Proxmox dropped something invalid when it saved the file for another reason.
      *
-     * @param missing the object that it needed; empty for privileges that Proxmox does not know
+     * @param missing the object that it needed; empty for what Proxmox no longer knows
      * @param cause the change that removed that object, if the history has one
      */
     record CleanedUp(ObjectChange dropped, Optional<ObjectKey> missing, Optional<ChangeName> cause)
             implements Event {
-        boolean includes(SettingChange setting) {
+        /** Why it was dropped, if it is known to be retired. */
+        public Optional<Retired> retired() {
+            return Retired.lostIn(dropped).stream().map(Retired.Loss::retired).findFirst();
+        }
+
+        public boolean includes(SettingChange setting) {
             return dropped.setting(setting.name()).isPresent();
         }
 

@@ -11,7 +11,9 @@ import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.model.Names;
 
@@ -151,21 +153,24 @@ final class EventWords implements Event.Visitor<EventWords.Phrase> {
     @Override
     public Phrase cleanedUp(Event.CleanedUp event) {
         ObjectChange dropped = event.dropped();
-        if (event.missing().isEmpty()) {
+        List<String> names = dropped.settings().stream().map(SettingChange::name).toList();
+        if (dropped.key().kind() == ObjectKind.ROLE) {
             return Phrase.of(
                     SettingWords.some(dropped.settings().get(0).removed(), " ")
                             + " dropped by Proxmox (unknown privilege)");
+        } else if (dropped.settings().stream().anyMatch(it -> it.after().isPresent())) {
+            return Phrase.of(String.join(" converted to ", names) + " by Proxmox");
         }
-        String grant =
-                dropped.effect() == Effect.REMOVED ? "" : dropped.settings().get(0).name() + " ";
-        return Phrase.of(
-                "%sdropped by Proxmox (%s %s)"
-                        .formatted(
-                                grant,
-                                event.missing().get(),
-                                event.cause()
-                                        .map(name -> "was removed in change " + name)
-                                        .orElse("did not exist")));
+        String what = dropped.effect() == Effect.REMOVED ? "" : String.join(" and ", names) + " ";
+        String fate =
+                event.cause()
+                        .map(name -> " was removed in change " + name)
+                        .orElse(" did not exist");
+        String why =
+                event.missing()
+                        .map(key -> key + fate)
+                        .orElse("retired in version " + Retired.SINCE_MAJOR);
+        return Phrase.of("%sdropped by Proxmox (%s)".formatted(what, why));
     }
 
     /** Says only what happened to the file. */

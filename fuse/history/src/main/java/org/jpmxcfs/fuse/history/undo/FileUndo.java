@@ -54,9 +54,9 @@ record FileUndo(
                             .formatted(Printable.path(file.path())),
                     "edit the file by hand");
         }
-        before =
-                new SideEffects(context.view(), change, file, later)
-                        .appliedTo(before, after, draft);
+        SideEffects sideEffects = new SideEffects(context.view(), change, file, later);
+        before = sideEffects.appliedTo(before, after, draft);
+        after = sideEffects.laterAppliedTo(after);
         Optional<GuestPath> from = file.pathBefore().map(GuestPath::parse);
         Optional<GuestPath> to = file.pathAfter().map(GuestPath::parse);
         try {

@@ -37,9 +37,9 @@ final class LaterChanges {
     /** A setting that later changes have decided on. */
     record Decision(ObjectKey key, String setting, List<ChangeHead> by) {}
 
-    private record Later(ChangeHead head, ChangedFile file) {
+    private record Later(ChangeHead head, ChangedFile file, List<Event.CleanedUp> cleanups) {
         Change change() {
-            return new Change(head, List.of(file));
+            return new Change(head, List.of(file), cleanups);
         }
     }
 
@@ -64,7 +64,7 @@ final class LaterChanges {
                         for (ChangedFile file : change.files()) {
                             if (file.indexAfter() > undone.indexAfter()
                                     && !takenBack.contains(change.head().number())) {
-                                all.add(new Later(change.head(), file));
+                                all.add(new Later(change.head(), file, change.cleanups()));
                             }
                         }
                         return true;

@@ -59,6 +59,7 @@ final class NewFindings {
         findings.addAll(draft.findings());
         CertificatePair.splitBy(draft).forEach(pair -> findings.add(pair.finding()));
         addFaults(draft, plan, findings);
+        findings.addAll(plan.retiredFindings());
         for (RestorationPlan.Action action : plan.actions()) {
             GuestPath guest = GuestPath.parse(action.path());
             if (guest != null && draft.guest(guest.id()).isEmpty()) {

@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
@@ -14,19 +16,23 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
+import org.jpmxcfs.log.util.RefusedException;
 
 /**
  * What a save of Proxmox has dropped because it is invalid. That is no part of the change, and so
  * does not come back with its undo.
  *
- * <p>The view knows these entries of {@code user.cfg}. In other files, a removed line is taken for
- * one if another program wrote it, and either its name is unknown or that edit has been undone.
+ * <p>The view knows the {@link Change#cleanups}. Apart from them, a removed line outside {@code
+ * user.cfg} is taken for one if another program wrote it, and either its name is unknown or that
+ * edit has been undone.
  */
 record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChanges later) {
 
@@ -35,35 +41,88 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
             throws IOException {
         if (change.head().isEdit() || before.isEmpty() || after.isEmpty()) {
             return before;
-        } else if (file.path().equals(UserFile.PATH)) {
-            return change.head().madeBy() == ChangeOrigin.PROXMOX
-                    ? withoutCleanups(before, after)
-                    : before;
         }
-        return withoutMistakes(before, draft);
+        List<CleanedUp> cleanups =
+                file.objects().stream().flatMap(edit -> cleanupsOf(change, edit)).toList();
+        Optional<byte[]> cleaned = withoutCleanups(before, cleanups);
+        return file.path().equals(UserFile.PATH) ? cleaned : withoutMistakes(cleaned, draft);
     }
 
-    private Optional<byte[]> withoutCleanups(Optional<byte[]> before, Optional<byte[]> after) {
-        Optional<ObjectFile> earlier = ObjectFile.read(file.path(), before);
-        Optional<ObjectFile> saved = ObjectFile.read(file.path(), after);
-        if (earlier.isEmpty() || saved.isEmpty()) {
-            return before;
+    /**
+     * The version after the change, without what later saves dropped from the objects that it
+     * created. Refuses a change whose own result was retired: it may live on in another form.
+     */
+    Optional<byte[]> laterAppliedTo(Optional<byte[]> after) throws RefusedException {
+        List<CleanedUp> ofCreated = new ArrayList<>();
+        for (Change save : later.all()) {
+            for (ObjectChange edit : file.objects()) {
+                for (CleanedUp cleanup : cleanupsOf(save, edit).toList()) {
+                    if (edit.effect() == Effect.ADDED
+                            && cleanup.dropped().effect() == Effect.CHANGED) {
+                        ofCreated.add(cleanup);
+                    } else if (isOfResult(cleanup, edit)) {
+                        throw refusal(cleanup, save.head());
+                    }
+                }
+            }
         }
-        ObjectFile result = earlier.get();
-        for (CleanedUp cleanup : change.cleanups()) {
+        return withoutCleanups(after, ofCreated);
+    }
+
+    private static Stream<CleanedUp> cleanupsOf(Change save, ObjectChange edit) {
+        return save.cleanups().stream()
+                .filter(cleanup -> save.head().madeBy() == ChangeOrigin.PROXMOX)
+                .filter(cleanup -> cleanup.dropped().key().equals(edit.key()));
+    }
+
+    /** Privileges are merged one by one, and none lives on. */
+    private static boolean isOfResult(CleanedUp cleanup, ObjectChange edit) {
+        return cleanup.retired().isPresent()
+                && edit.key().kind() != ObjectKind.ROLE
+                && edit.effect() != Effect.REMOVED
+                && (cleanup.dropped().effect() == Effect.REMOVED
+                        || edit.settings().stream().anyMatch(cleanup::includes));
+    }
+
+    private static RefusedException refusal(CleanedUp cleanup, ChangeHead save) {
+        Retired retired = cleanup.retired().orElseThrow();
+        return new RefusedException(
+                "Proxmox itself has rewritten %s in change %s (%s)"
+                        .formatted(
+                                Printable.line(cleanup.dropped().key().toString()),
+                                save.label(),
+                                retired.reason()),
+                retired.remedy());
+    }
+
+    private Optional<byte[]> withoutCleanups(Optional<byte[]> version, List<CleanedUp> cleanups) {
+        Optional<ObjectFile> read =
+                cleanups.isEmpty() ? Optional.empty() : ObjectFile.read(file.path(), version);
+        if (read.isEmpty()) {
+            return version;
+        }
+        ObjectFile result = read.get();
+        for (CleanedUp cleanup : cleanups) {
             ObjectKey key = cleanup.dropped().key();
-            if (cleanup.dropped().effect() == ObjectChange.Effect.REMOVED) {
+            if (cleanup.dropped().effect() == Effect.REMOVED) {
                 result = result.without(key);
                 continue;
             }
             for (SettingChange setting : cleanup.dropped().settings()) {
-                String name = setting.name();
-                result =
-                        result.with(
-                                key, name, saved.get().find(key).flatMap(it -> it.setting(name)));
+                Optional<String> value = result.find(key).flatMap(it -> it.setting(setting.name()));
+                result = result.with(key, setting.name(), afterCleanup(value, setting));
             }
         }
         return result.content();
+    }
+
+    private static Optional<String> afterCleanup(Optional<String> value, SettingChange cleanup) {
+        if (!cleanup.form().hasItems()) {
+            return cleanup.after();
+        }
+        List<String> items = new ArrayList<>(cleanup.form().itemsOf(value));
+        items.removeAll(cleanup.removed());
+        return items.isEmpty() ? Optional.empty() : Optional.of(cleanup.form().join(items));
     }
 
     /** The draft gets a note for each line. */
@@ -98,7 +157,7 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
     private static Stream<String> removedBy(ObjectChange edit) {
         ObjectKind kind = edit.key().kind();
         return edit.settings().stream()
-                .filter(it -> edit.effect() == ObjectChange.Effect.CHANGED && it.after().isEmpty())
+                .filter(it -> edit.effect() == Effect.CHANGED && it.after().isEmpty())
                 .filter(it -> edit.key().section().isEmpty() && !kind.isUnknown())
                 .map(SettingChange::name)
                 .filter(name -> !KnownSettings.of(kind, name).is(Trait.STATE));

@@ -9,8 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
@@ -87,6 +90,9 @@ public record Blame(
                     if (!form.hasLines()) {
                         boolean wasPending = row.text(9) != null;
                         Optional<ChangeHead> writer = changes.head(row.number(6));
+                        if (writer.isPresent() && Retired.mayChange(kind, setting)) {
+                            writer = chooser(database, writer.get(), key, setting, row.number(7));
+                        }
                         return all.add(
                                 new Blame(
                                         key,
@@ -118,6 +124,27 @@ public record Blame(
                 ViewSchema.EXISTS,
                 ObjectKey.PENDING);
         return all;
+    }
+
+    /** The change that chose a value: the one that wrote it, unless Proxmox did that by itself. */
+    private static Optional<ChangeHead> chooser(
+            DerivedDatabase database, ChangeHead writer, ObjectKey key, String setting, long object)
+            throws IOException {
+        ChangeReader changes = new ChangeReader(database);
+        for (Event.CleanedUp cleanup : changes.change(writer).cleanups()) {
+            ObjectChange dropped = cleanup.dropped();
+            if (dropped.key().equals(key) && dropped.setting(setting).isPresent()) {
+                return changes.head(
+                        database.number(
+                                """
+                                SELECT max(e.old_set_by) FROM edits e JOIN keys k ON k.id = e.key
+                                WHERE e.change = ? AND e.object = ? AND k.name = ?""",
+                                writer.firstIndex(),
+                                object,
+                                dropped.settings().get(0).name()));
+            }
+        }
+        return Optional.of(writer);
     }
 
     /**

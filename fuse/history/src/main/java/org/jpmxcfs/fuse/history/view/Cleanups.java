@@ -13,13 +13,15 @@ import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
- * Finds what Proxmox dropped from {@code user.cfg} by itself. It ignores invalid entries when it
- * reads the file, so they vanish with the next save, whoever asks for that.
+ * Finds what Proxmox dropped by itself: invalid entries of {@code user.cfg}, and what is {@link
+ * Retired}. It ignores them when it reads a file, so they vanish with the next save, whoever asks
+ * for that.
  */
 final class Cleanups {
     private final DerivedDatabase database;
@@ -32,15 +34,43 @@ final class Cleanups {
 
     static List<CleanedUp> in(DerivedDatabase database, ChangeHead head, List<ChangedFile> files)
             throws IOException {
+        if (head.madeBy() == ChangeOrigin.OTHER) {
+            return List.of();
+        }
+        List<CleanedUp> found = new ArrayList<>();
         for (ChangedFile file : files) {
-            if (file.path().equals(UserFile.PATH) && head.madeBy() != ChangeOrigin.OTHER) {
-                return new Cleanups(database, file).find();
+            if (file.path().equals(UserFile.PATH)) {
+                found.addAll(new Cleanups(database, file).inUserFile());
+            } else if (head.undo().isEmpty()) { // an undo may send requests for several objects
+                found.addAll(retiredIn(file, head.by().isHa()));
             }
         }
-        return List.of();
+        return found;
     }
 
-    private List<CleanedUp> find() throws IOException {
+    /** A request may remove what is retired, too, but only from the one object that it is for. */
+    private static List<CleanedUp> retiredIn(ChangedFile file, boolean isByHa) {
+        List<CleanedUp> found = new ArrayList<>();
+        for (ObjectChange edit : file.objects()) {
+            for (Retired.Loss loss : Retired.lostIn(edit)) {
+                boolean isRemoval = edit.effect() == Effect.REMOVED;
+                boolean isForOthers =
+                        file.objects().stream()
+                                .filter(other -> !other.key().equals(edit.key()))
+                                .anyMatch(other -> !isRemoval || !losesRetiredSetting(other));
+                if (loss.part().effect() == edit.effect() && (isByHa || isForOthers)) {
+                    found.add(new CleanedUp(loss.part(), Optional.empty(), Optional.empty()));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean losesRetiredSetting(ObjectChange edit) {
+        return edit.effect() == Effect.CHANGED && !Retired.lostIn(edit).isEmpty();
+    }
+
+    private List<CleanedUp> inUserFile() throws IOException {
         List<CleanedUp> found = new ArrayList<>();
         boolean isAboutOthers = false; // whether the request was for something other than a role
         for (ObjectChange edit : file.objects()) {
@@ -56,8 +86,8 @@ final class Cleanups {
             if (losesOnlyPrivileges(edit)
                     && (isAboutOthers
                             || (roleCount > 1
-                                    && UserFile.RETIRED_PRIVILEGES.containsAll(
-                                            edit.settings().get(0).removed())))) {
+                                    && edit.settings().get(0).removed().size() == 1
+                                    && losesRetiredSetting(edit)))) {
                 found.add(new CleanedUp(edit, Optional.empty(), Optional.empty()));
             }
         }

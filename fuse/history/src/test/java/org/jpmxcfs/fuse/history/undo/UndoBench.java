@@ -20,12 +20,14 @@ import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
+import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
@@ -49,6 +51,7 @@ final class UndoBench implements AutoCloseable {
     private final StoredNode node;
     private final Path pvesh;
     private Optional<ProxmoxApi> api = Optional.empty();
+    private Optional<ProxmoxRelease> release = Optional.empty();
     private int pid = 1_000;
 
     UndoBench(Path directory) throws IOException {
@@ -126,6 +129,22 @@ final class UndoBench implements AutoCloseable {
         api = Optional.of(new ProxmoxApi(pvesh));
     }
 
+    void install(ProxmoxRelease installed) {
+        release = Optional.of(installed);
+    }
+
+    /** Who has set each setting of a file. */
+    Map<String, String> blame(String path) throws IOException {
+        Subject subject = new Subject.OfPath(path);
+        Map<String, String> authors = new TreeMap<>();
+        try (HistoryView view = view()) {
+            for (Blame line : view.blame(subject, node.lastIndex())) {
+                authors.put(line.label(subject), line.setBy().orElseThrow().author());
+            }
+        }
+        return authors;
+    }
+
     String text(String path) throws IOException {
         return files().read(path).map(Names::ofBytes).orElse("(missing)");
     }
@@ -151,7 +170,7 @@ final class UndoBench implements AutoCloseable {
 
     private <T> T ask(UndoOptions options, Planning<T> planning) throws IOException {
         api.ifPresent(ProxmoxApi::forget);
-        RestorationTarget target = new RestorationTarget(node.filesBy(root()), api);
+        RestorationTarget target = new RestorationTarget(node.filesBy(root()), api, release);
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
             return planning.with(
@@ -224,7 +243,7 @@ final class UndoBench implements AutoCloseable {
     RestorationPlan restoration(String path, long index, boolean isExact) throws IOException {
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
-            RestorationTarget target = new RestorationTarget(files(), api);
+            RestorationTarget target = new RestorationTarget(files(), api, release);
             return RestorationPlan.of(
                     past,
                     path,

@@ -18,6 +18,11 @@ public record ProxmoxRelease(int major, int minor) {
     private static final Pattern RELEASE =
             Pattern.compile("sub release\\s*\\{\\s*return '(\\d{1,4})\\.(\\d{1,4})");
 
+    /** The release on this machine; empty without Proxmox VE. */
+    public static Optional<ProxmoxRelease> installed() {
+        return read(MODULE);
+    }
+
     /** A sentence if the installed Proxmox VE is newer than all that this program knows. */
     public static Optional<String> hint() {
         return hint(MODULE);

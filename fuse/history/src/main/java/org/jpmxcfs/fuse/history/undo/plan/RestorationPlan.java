@@ -32,6 +32,7 @@ import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.jpmxcfs.fuse.proxmox.check.FindingCode;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.FailureText;
@@ -301,6 +302,19 @@ public final class RestorationPlan {
                                                 && it.action().path.equals(Subnet.PATH));
         return ConfigCheck.addedBy(target.files(), changes).stream()
                 .filter(it -> !registersSubnets || it.code() != FindingCode.SUBNET_NOT_IN_IPAM)
+                .toList();
+    }
+
+    /** A finding for each object that would get something that its Proxmox VE has retired. */
+    public List<String> retiredFindings() {
+        if (target.release().filter(it -> it.major() >= Retired.SINCE_MAJOR).isEmpty()) {
+            return List.of();
+        }
+        return actions().stream()
+                .filter(action -> action.refusal.isEmpty())
+                .flatMap(it -> ObjectFile.changes(it.path, it.wanted(), it.present).stream())
+                .flatMap(reversed -> Retired.lostIn(reversed).stream())
+                .map(it -> Printable.line(it.part().key() + ": " + it.retired().reason()))
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import org.jpmxcfs.fuse.proxmox.GuestDefinition;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.RunningGuests;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
@@ -19,8 +20,15 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * The present tree, into which the past is written back.
  *
  * @param api Proxmox's API, through which guests are changed; empty to write their files directly
+ * @param release the Proxmox VE that reads the tree; empty if there is none
  */
-public record RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
+public record RestorationTarget(
+        SharedFiles files, Optional<ProxmoxApi> api, Optional<ProxmoxRelease> release) {
+    /** A tree on this machine. */
+    public RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
+        this(files, api, ProxmoxRelease.installed());
+    }
+
     /** A tree without Proxmox's tools. */
     public static RestorationTarget of(SharedFiles files) {
         return new RestorationTarget(files, Optional.empty());

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.history.undo.reversal;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,7 +14,6 @@ import org.jpmxcfs.fuse.history.change.DependentObjects;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiRoute.Client;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
-import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.Escapes;
@@ -289,8 +287,6 @@ public final class RequestPlanner {
             ObjectChange part, ConfigObject object, Map<ObjectKey, ConfigObject> goal)
             throws NoRequestException {
         ObjectKind kind = part.key().kind();
-        List<String> privileges =
-                part.setting("privileges").map(SettingChange::added).orElse(List.of());
         if (kind == ObjectKind.JOB
                 && !object.setting(ConfigObject.TYPE).orElse("").equals("vzdump")) {
             throw new NoRequestException("of the jobs, only those for backups have a safe request");
@@ -300,8 +296,6 @@ public final class RequestPlanner {
             throw new NoRequestException(
                     "Proxmox creates no %s whose id does not begin with a letter"
                             .formatted(kind.label()));
-        } else if (!Collections.disjoint(privileges, UserFile.RETIRED_PRIVILEGES)) {
-            throw new NoRequestException("a role had a privilege that Proxmox VE has retired");
         } else if (part.effect() == Effect.REMOVED
                 && kind.isInUserFile()
                 && isGranted(part.key(), goal)) {
