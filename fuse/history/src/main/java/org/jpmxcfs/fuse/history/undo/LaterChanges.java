@@ -41,6 +41,18 @@ final class LaterChanges {
         Change change() {
             return new Change(head, List.of(file), cleanups);
         }
+
+        /** Without those in which Proxmox has only dropped what it no longer knows. */
+        Stream<ObjectChange> edits() {
+            return file.objects().stream()
+                    .filter(edit -> cleanups.stream().noneMatch(it -> isAllOf(it, edit)));
+        }
+
+        private static boolean isAllOf(Event.CleanedUp cleanup, ObjectChange edit) {
+            return cleanup.retired().isPresent()
+                    && cleanup.dropped().key().equals(edit.key())
+                    && edit.settings().stream().allMatch(cleanup::includes);
+        }
     }
 
     private record Place(ObjectKey key, String setting) {}
@@ -105,7 +117,7 @@ final class LaterChanges {
                         later ->
                                 object.isEmpty()
                                         || replacesGuest(later)
-                                        || touches(later.file, object.get(), setting))
+                                        || touches(later, object.get(), setting))
                 .map(Later::head)
                 .toList();
     }
@@ -145,7 +157,7 @@ final class LaterChanges {
         }
         List<Later> edits =
                 all.stream()
-                        .filter(later -> touches(later.file, place.key, Optional.of(place.setting)))
+                        .filter(later -> touches(later, place.key, Optional.of(place.setting)))
                         .toList();
         load(edits);
         List<List<String>> since = new ArrayList<>();
@@ -177,7 +189,7 @@ final class LaterChanges {
                                 later ->
                                         replacesGuest(later)
                                                 || touches(
-                                                        later.file,
+                                                        later,
                                                         place.key,
                                                         Optional.of(place.setting)))
                         .toList();
@@ -220,15 +232,15 @@ final class LaterChanges {
                                         || object.has(Event.Restored.class));
     }
 
-    private static boolean touches(ChangedFile file, ObjectKey key, Optional<String> setting) {
+    private static boolean touches(Later later, ObjectKey key, Optional<String> setting) {
         boolean comesOrGoes =
-                file.objects().stream()
+                later.edits()
                         .anyMatch(
                                 it ->
                                         it.key().equals(key)
                                                 && it.effect() != ObjectChange.Effect.CHANGED);
         return comesOrGoes
-                || file.objects().stream()
+                || later.edits()
                         .filter(
                                 object ->
                                         object.key().equals(key)

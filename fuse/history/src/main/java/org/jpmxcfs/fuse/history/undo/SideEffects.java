@@ -57,10 +57,12 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
         for (Change save : later.all()) {
             for (ObjectChange edit : file.objects()) {
                 for (CleanedUp cleanup : cleanupsOf(save, edit).toList()) {
-                    if (edit.effect() == Effect.ADDED
+                    if (!isOfResult(cleanup, edit)) {
+                        continue;
+                    } else if (edit.effect() == Effect.ADDED
                             && cleanup.dropped().effect() == Effect.CHANGED) {
                         ofCreated.add(cleanup);
-                    } else if (isOfResult(cleanup, edit)) {
+                    } else if (edit.key().kind() != ObjectKind.ROLE) { // no privilege lives on
                         throw refusal(cleanup, save.head());
                     }
                 }
@@ -75,10 +77,9 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
                 .filter(cleanup -> cleanup.dropped().key().equals(edit.key()));
     }
 
-    /** Privileges are merged one by one, and none lives on. */
+    /** Whether Proxmox has retired something that an edit had written. */
     private static boolean isOfResult(CleanedUp cleanup, ObjectChange edit) {
         return cleanup.retired().isPresent()
-                && edit.key().kind() != ObjectKind.ROLE
                 && edit.effect() != Effect.REMOVED
                 && (cleanup.dropped().effect() == Effect.REMOVED
                         || edit.settings().stream().anyMatch(cleanup::includes));

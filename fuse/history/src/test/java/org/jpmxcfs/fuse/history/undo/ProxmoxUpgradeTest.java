@@ -90,6 +90,21 @@ class ProxmoxUpgradeTest {
     }
 
     @Test
+    void shouldNameTheEditAndNotTheCleanupAsWhatStandsInTheWay() throws IOException {
+        long role = byAnna(USERS, ROLE);
+        long roleEdit = byAnna(USERS, "role:Ops:VM.Audit,VM.Backup,VM.Monitor:~");
+        byAnna(STORAGES, ISOS);
+        long storage = byAnna(STORAGES, DUMPS + "~" + ISOS);
+        long storageEdit = byAnna(STORAGES, DUMPS + " maxfiles 3~~" + ISOS);
+        byBob(STORAGES, DUMPS + " prune-backups keep-last=3~~" + ISOS + " disable~");
+        upgrade();
+        byBob(USERS, BEN + "role:Ops:VM.Audit,VM.Backup:~");
+
+        assertContains("by anna@pve in change " + bench.label(roleEdit), bench.refusal(role));
+        assertContains("by anna@pve in change " + bench.label(storageEdit), bench.refusal(storage));
+    }
+
+    @Test
     void shouldTellTheConversionOfMaxfilesFromTheRequestThatCausedIt() throws IOException {
         byAnna(STORAGES, DUMPS + "~" + GLUSTER);
         long set = byAnna(STORAGES, DUMPS + " maxfiles 3~~" + GLUSTER);
