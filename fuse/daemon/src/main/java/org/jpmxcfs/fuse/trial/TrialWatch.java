@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.trial.TrialFiles.Stage;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.TreeListener;
 import org.slf4j.Logger;
@@ -134,13 +135,20 @@ public final class TrialWatch implements TreeListener, AutoCloseable {
 
     // --- the thread -----------------------------------------------------------------------------
 
-    private long look() throws IOException {
+    long look() throws IOException {
         Optional<Found> found = trials.records().find();
         if (found.isEmpty() || found.get().stage().isLast()) {
             forget(found.map(Found::stage).orElse(Stage.CONFIRMED));
             return BackgroundTask.UNTIL_WOKEN;
         }
-        follow(found.get().trial());
+        try {
+            follow(found.get().trial());
+        } catch (UserException savedAreMissing) {
+            if (trials.records().find().equals(found)) {
+                throw savedAreMissing;
+            }
+            return 0; // it has ended meanwhile, which deletes them
+        }
         return advance(found.get().stage());
     }
 

@@ -1,6 +1,8 @@
 package org.jpmxcfs.fuse.trial;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,6 +21,7 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,13 @@ class TrialWatchTest {
     }
 
     private TrialWatch watch(InstantSource clock) {
+        TrialWatch watch = unstarted(clock);
+        node.materializer.tree().listeners().add(watch);
+        watch.start();
+        return watch;
+    }
+
+    private TrialWatch unstarted(InstantSource clock) {
         TrialWatch.Cluster cluster =
                 new TrialWatch.Cluster() {
                     @Override
@@ -79,16 +90,33 @@ class TrialWatchTest {
                         lines.add(line);
                     }
                 };
-        TrialWatch watch =
-                new TrialWatch(
-                        cluster,
-                        (SequencedFiles) node.files(),
-                        this::history,
-                        clock,
-                        () -> System.nanoTime() + aheadNanos);
-        node.materializer.tree().listeners().add(watch);
-        watch.start();
-        return watch;
+        return new TrialWatch(
+                cluster,
+                (SequencedFiles) node.files(),
+                this::history,
+                clock,
+                () -> System.nanoTime() + aheadNanos);
+    }
+
+    @Test
+    void shouldMissTheSavedFilesOnlyOfATrialThatIsStillPending() throws IOException {
+        // given a watch that reads its clock between the record and the saved files
+        InstantSource confirming =
+                () -> {
+                    assertDoesNotThrow(trials::confirm);
+                    return Instant.now();
+                };
+        trials.begin(ANNA, "a", Duration.ofMinutes(10), trials.usualPaths());
+
+        // then
+        assertEquals(0, unstarted(confirming).look());
+
+        // and when
+        trials.begin(ANNA, "a", Duration.ofMinutes(10), trials.usualPaths());
+        trials.records().deleteSaved();
+
+        // then
+        assertThrows(UserException.class, unstarted(Clock.systemUTC())::look);
     }
 
     @Test
