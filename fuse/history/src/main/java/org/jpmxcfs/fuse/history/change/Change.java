@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 
 /**
  * What one task, request or save did. {@link #objects} has its events, and {@link ChangeWords} its
@@ -30,6 +31,13 @@ public record Change(
     /** The same without cleanups. */
     public Change(ChangeHead head, List<ChangedFile> files) {
         this(head, files, List.of());
+    }
+
+    /** The cleanups of one object, if it is certain that Proxmox made this change. */
+    public List<Event.CleanedUp> cleanupsOf(ObjectKey key) {
+        return cleanups.isEmpty() || head.madeBy() != ChangeOrigin.PROXMOX
+                ? List.of()
+                : cleanups.stream().filter(it -> it.dropped().key().equals(key)).toList();
     }
 
     /** This change with parts of its files in their place. */

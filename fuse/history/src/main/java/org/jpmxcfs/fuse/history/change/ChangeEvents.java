@@ -99,11 +99,9 @@ final class ChangeEvents {
                 });
     }
 
-    /** A narrowed change may lack some of the settings. Only Proxmox is said to clean up. */
+    /** A narrowed change may lack some of the settings. */
     private List<Event.CleanedUp> cleanupsIn(ObjectChange edit) {
-        return change.cleanups().stream()
-                .filter(cleanup -> change.head().madeBy() == ChangeOrigin.PROXMOX)
-                .filter(cleanup -> cleanup.dropped().key().equals(edit.key()))
+        return change.cleanupsOf(edit.key()).stream()
                 .filter(
                         cleanup ->
                                 edit.effect() == Effect.REMOVED

@@ -37,21 +37,25 @@ final class LaterChanges {
     /** A setting that later changes have decided on. */
     record Decision(ObjectKey key, String setting, List<ChangeHead> by) {}
 
-    private record Later(ChangeHead head, ChangedFile file, List<Event.CleanedUp> cleanups) {
-        Change change() {
-            return new Change(head, List.of(file), cleanups);
+    /** A later change, with one file. */
+    private record Later(Change change) {
+        ChangeHead head() {
+            return change.head();
         }
 
-        /** Without those in which Proxmox has only dropped what it no longer knows. */
+        ChangedFile file() {
+            return change.files().get(0);
+        }
+
+        /** Without those in which Proxmox has only dropped something retired. */
         Stream<ObjectChange> edits() {
-            return file.objects().stream()
-                    .filter(edit -> cleanups.stream().noneMatch(it -> isAllOf(it, edit)));
+            return file().objects().stream().filter(edit -> !isOnlyCleanup(edit));
         }
 
-        private static boolean isAllOf(Event.CleanedUp cleanup, ObjectChange edit) {
-            return cleanup.retired().isPresent()
-                    && cleanup.dropped().key().equals(edit.key())
-                    && edit.settings().stream().allMatch(cleanup::includes);
+        private boolean isOnlyCleanup(ObjectChange edit) {
+            return change.cleanupsOf(edit.key()).stream()
+                    .filter(cleanup -> cleanup.retired().isPresent())
+                    .anyMatch(cleanup -> edit.settings().stream().allMatch(cleanup::includes));
         }
     }
 
@@ -76,13 +80,18 @@ final class LaterChanges {
                         for (ChangedFile file : change.files()) {
                             if (file.indexAfter() > undone.indexAfter()
                                     && !takenBack.contains(change.head().number())) {
-                                all.add(new Later(change.head(), file, change.cleanups()));
+                                all.add(
+                                        new Later(
+                                                new Change(
+                                                        change.head(),
+                                                        List.of(file),
+                                                        change.cleanups())));
                             }
                         }
                         return true;
                     });
         }
-        all.sort(Comparator.comparingLong(later -> later.file.indexAfter()));
+        all.sort(Comparator.comparingLong(later -> later.file().indexAfter()));
     }
 
     /** Asks for all changes of a file after an entry. */
@@ -162,7 +171,7 @@ final class LaterChanges {
         load(edits);
         List<List<String>> since = new ArrayList<>();
         since.add(after);
-        edits.forEach(later -> since.add(rulesIn(versions.after(later.file), place)));
+        edits.forEach(later -> since.add(rulesIn(versions.after(later.file()), place)));
         since.add(present);
         return RuleOrder.isConfirmed(
                 ValueForm.LINES.itemsOf(planned.after()),
@@ -199,9 +208,9 @@ final class LaterChanges {
         for (Later later : candidates) {
             SettingChange change =
                     settings(
-                                    later.file.path(),
-                                    versions.before(later.file),
-                                    versions.after(later.file))
+                                    later.file().path(),
+                                    versions.before(later.file()),
+                                    versions.after(later.file()))
                             .get(place);
             List<String> before =
                     items.touchedBy(planned, change == null ? planned.before() : change.before());
@@ -212,12 +221,12 @@ final class LaterChanges {
             int undoneFrom = standing.stream().map(Step::before).toList().lastIndexOf(after);
             // An undo may take back several changes, and an ordinary edit only the last one.
             boolean cancels =
-                    later.head.undo().isPresent()
+                    later.head().undo().isPresent()
                             || (undoneFrom == standing.size() - 1 && !replacesGuest(later));
             if (undoneFrom >= 0 && cancels) {
                 standing.subList(undoneFrom, standing.size()).clear();
             } else {
-                standing.add(new Step(later.head, before));
+                standing.add(new Step(later.head(), before));
             }
         }
         return standing;

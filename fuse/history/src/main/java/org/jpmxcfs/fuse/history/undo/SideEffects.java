@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
-import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
 import org.jpmxcfs.fuse.history.view.Blame;
@@ -43,7 +42,9 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
             return before;
         }
         List<CleanedUp> cleanups =
-                file.objects().stream().flatMap(edit -> cleanupsOf(change, edit)).toList();
+                file.objects().stream()
+                        .flatMap(edit -> change.cleanupsOf(edit.key()).stream())
+                        .toList();
         Optional<byte[]> cleaned = withoutCleanups(before, cleanups);
         return file.path().equals(UserFile.PATH) ? cleaned : withoutMistakes(cleaned, draft);
     }
@@ -54,12 +55,10 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
      */
     Optional<byte[]> laterAppliedTo(Optional<byte[]> after) throws RefusedException {
         List<CleanedUp> ofCreated = new ArrayList<>();
-        for (Change save : later.all()) {
+        for (Change save : later.all().stream().filter(it -> !it.cleanups().isEmpty()).toList()) {
             for (ObjectChange edit : file.objects()) {
-                for (CleanedUp cleanup : cleanupsOf(save, edit).toList()) {
-                    if (!isOfResult(cleanup, edit)) {
-                        continue;
-                    } else if (edit.effect() == Effect.ADDED
+                for (CleanedUp cleanup : retiredResults(edit, save)) {
+                    if (edit.effect() == Effect.ADDED
                             && cleanup.dropped().effect() == Effect.CHANGED) {
                         ofCreated.add(cleanup);
                     } else if (edit.key().kind() != ObjectKind.ROLE) { // no privilege lives on
@@ -71,18 +70,15 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
         return withoutCleanups(after, ofCreated);
     }
 
-    private static Stream<CleanedUp> cleanupsOf(Change save, ObjectChange edit) {
-        return save.cleanups().stream()
-                .filter(cleanup -> save.head().madeBy() == ChangeOrigin.PROXMOX)
-                .filter(cleanup -> cleanup.dropped().key().equals(edit.key()));
-    }
-
-    /** Whether Proxmox has retired something that an edit had written. */
-    private static boolean isOfResult(CleanedUp cleanup, ObjectChange edit) {
-        return cleanup.retired().isPresent()
-                && edit.effect() != Effect.REMOVED
-                && (cleanup.dropped().effect() == Effect.REMOVED
-                        || edit.settings().stream().anyMatch(cleanup::includes));
+    /** The cleanups in which a later save has retired something that an edit had written. */
+    private static List<CleanedUp> retiredResults(ObjectChange edit, Change save) {
+        return save.cleanupsOf(edit.key()).stream()
+                .filter(it -> it.retired().isPresent() && edit.effect() != Effect.REMOVED)
+                .filter(
+                        it ->
+                                it.dropped().effect() == Effect.REMOVED
+                                        || edit.settings().stream().anyMatch(it::includes))
+                .toList();
     }
 
     private static RefusedException refusal(CleanedUp cleanup, ChangeHead save) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
@@ -130,10 +131,13 @@ public record Blame(
     private static Optional<ChangeHead> chooser(
             DerivedDatabase database, ChangeHead writer, ObjectKey key, String setting, long object)
             throws IOException {
+        if (writer.madeBy() != ChangeOrigin.PROXMOX) {
+            return Optional.of(writer); // without reading a change that may have the whole tree
+        }
         ChangeReader changes = new ChangeReader(database);
-        for (Event.CleanedUp cleanup : changes.change(writer).cleanups()) {
+        for (Event.CleanedUp cleanup : changes.change(writer).cleanupsOf(key)) {
             ObjectChange dropped = cleanup.dropped();
-            if (dropped.key().equals(key) && dropped.setting(setting).isPresent()) {
+            if (dropped.setting(setting).isPresent()) {
                 return changes.head(
                         database.number(
                                 """

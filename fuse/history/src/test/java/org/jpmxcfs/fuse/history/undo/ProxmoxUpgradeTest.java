@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -87,6 +88,16 @@ class ProxmoxUpgradeTest {
 
         assertEquals("anna@pve", bench.blame(USERS).get("role Ops privileges"));
         assertEquals(List.of("role Ops: is removed"), bench.preview(created));
+    }
+
+    @Test
+    void shouldAssumeNoCleanupInAChangeOfUnknownOrigin() throws IOException {
+        long created = byAnna(USERS, ROLE);
+
+        long save = bench.saveOfUnknownOrigin(USERS, lines(BEN + "role:Ops:VM.Audit:~"));
+
+        assertNotEquals("anna@pve", bench.blame(USERS).get("role Ops privileges"));
+        assertContains("in change " + bench.label(save), bench.refusal(created));
     }
 
     @Test
