@@ -59,6 +59,16 @@ record DaemonClient(Link link) {
                 .orElse(false);
     }
 
+    /** Whether the daemon has applied all changes that the mount has shown until now. */
+    boolean catchUp() {
+        try {
+            link.ask(new LinkRequests.CatchUp());
+            return true;
+        } catch (IOException pausedOrOlder) {
+            return false;
+        }
+    }
+
     NodeStatus status() {
         return ask(new Request.Status());
     }

@@ -142,6 +142,7 @@ final class HistoryServices {
                                 place,
                                 hasMount,
                                 history.data(),
+                                () -> settings.role() != Role.OBSERVER || daemon.catchUp(),
                                 tree::files,
                                 findings,
                                 history,

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.historyprocess;
 
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
@@ -15,11 +16,13 @@ import org.jpmxcfs.fuse.proxmox.check.TreeCheck;
  * @param place where commands look for its tree
  * @param hasMount whether it has mounted the tree there
  * @param files the present tree, only for reading
+ * @param catchUp lets an observer record what pmxcfs has changed until now; false if that fails
  */
 public record NodeView(
         Path place,
         boolean hasMount,
         DataDirectory data,
+        BooleanSupplier catchUp,
         Supplier<SharedFiles> files,
         TreeCheck findings,
         HistoryService history,

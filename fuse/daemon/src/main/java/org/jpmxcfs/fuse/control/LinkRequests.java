@@ -137,6 +137,10 @@ public final class LinkRequests {
      */
     public record LastingChanges(long count, boolean isUpToDate) {}
 
+    /** Lets an observer record all changes that pmxcfs has made until now. */
+    @JsonTypeName("catch-up")
+    public record CatchUp() implements Request<Request.Done> {}
+
     /** Renews the announcement for the History tab. The answer is no if its script must run. */
     @JsonTypeName("renew-announcement")
     public record RenewAnnouncement() implements Request<Verdict> {}

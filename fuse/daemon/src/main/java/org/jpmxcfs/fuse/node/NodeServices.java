@@ -177,6 +177,7 @@ final class NodeServices extends NodePart {
         link.answer(
                 LinkRequests.RenewAnnouncement.class,
                 request -> new LinkRequests.Verdict(demand.renewAnnouncement()));
+        link.carryOut(LinkRequests.CatchUp.class, request -> engine.ordering().catchUp());
         link.answer(LinkRequests.Submit.class, this::submit);
         link.answer(
                 LinkRequests.ReadLog.class,

@@ -26,6 +26,7 @@ public final class HostedRun implements AutoCloseable {
     private final long deadlineNanos;
     private final Captured out = new Captured();
     private final Captured err = new Captured();
+    private boolean hasCaughtUp;
     private String pager = "";
     private String obstacle = ""; // kept, since the command may catch the exception
 
@@ -110,16 +111,25 @@ public final class HostedRun implements AutoCloseable {
 
     /** The present tree, for reading. */
     public SharedFiles files() {
-        return node.files().get();
+        return caughtUp().files().get();
     }
 
     /** A check of the present tree, which has parsed only the files that changed since the last. */
     public IncrementalCheck check() {
-        return node.findings().snapshot();
+        return caughtUp().findings().snapshot();
     }
 
     public HistoryService history() {
-        return node.history();
+        return caughtUp().history();
+    }
+
+    /** An observer's copy of the tree can lack the edit that came just before the command. */
+    private NodeView caughtUp() {
+        if (!hasCaughtUp && !node.catchUp().getAsBoolean()) {
+            throw decline("the observer is behind pmxcfs");
+        }
+        hasCaughtUp = true;
+        return node;
     }
 
     private Declined decline(String reason) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
@@ -35,11 +36,13 @@ import picocli.CommandLine.Option;
 
 /** What the history process runs, and its limits, with a command that does as the test says. */
 class CommandHostTest {
+    private final AtomicInteger catchUpCount = new AtomicInteger(); // only the first succeeds
     private final NodeView node =
             new NodeView(
                     Path.of("/mnt/pve"),
                     true,
                     new DataDirectory(Path.of("/data")),
+                    () -> catchUpCount.incrementAndGet() == 1,
                     null,
                     null,
                     null,
@@ -110,6 +113,22 @@ class CommandHostTest {
 
         body = command -> LiveMount.at(Path.of("/mnt/other"));
         assertRefused("the mount /mnt/other");
+    }
+
+    @Test
+    void shouldLetAnObserverCatchUpOnceBeforeACommandReadsItsTree() throws IOException {
+        run();
+        assertEquals(0, catchUpCount.get());
+
+        body =
+                command -> {
+                    HostedRun.current().orElseThrow().history();
+                    HostedRun.current().orElseThrow().history();
+                };
+        run();
+        assertEquals(1, catchUpCount.get());
+
+        assertRefused("the observer is behind");
     }
 
     @Test

@@ -124,6 +124,18 @@ class ObservedNodeTest {
     }
 
     @Test
+    void shouldHaveEachChangeAsSoonAsItHasCaughtUp() throws Exception {
+        Random random = TestSeed.random();
+        for (int i = 0; i < BEHIND_MAX; i++) {
+            peer.change(random);
+
+            observer.catchUp();
+
+            assertEquals(peer.version(), node.materializer.tree().version());
+        }
+    }
+
+    @Test
     void shouldTakeOverWhatHasChangedWhileItWasOff() throws Exception {
         // given
         long file = peer.create(0, "storage.cfg");

@@ -224,6 +224,18 @@ public final class ObservedNode implements Ordering, Sequencer {
         }
     }
 
+    /**
+     * After a failure, only the task tries again: that may copy the database, and ends a trouble.
+     */
+    @Override
+    public void catchUp() throws IOException {
+        String trouble = task.trouble();
+        if (!trouble.isEmpty()) {
+            throw new IOException(trouble);
+        }
+        follow();
+    }
+
     private void follow() throws IOException {
         long free = data.path().toFile().getUsableSpace();
         if (free < FREE_BYTES_MIN) {

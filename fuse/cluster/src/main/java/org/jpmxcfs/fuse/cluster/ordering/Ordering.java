@@ -30,6 +30,9 @@ public interface Ordering extends AutoCloseable {
      */
     default void awaitQuorum() {}
 
+    /** On an observer, returns when the tree has the changes that pmxcfs has made until now. */
+    default void catchUp() throws IOException {}
+
     /** The nodes, as {@code .members} shows them; always with the same version. */
     MemberList membership();
 
