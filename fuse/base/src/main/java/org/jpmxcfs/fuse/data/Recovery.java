@@ -14,6 +14,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
@@ -38,6 +39,7 @@ public final class Recovery {
     private final StorageSettings settings;
     private final InstantSource clock;
     private final Consumer<String> notices;
+    private final ProgressListener progress;
     private final DatabaseFingerprint fingerprint;
     private final Path rebuilt; // a database that will replace the present one
     private final JournalSurvey survey;
@@ -51,10 +53,22 @@ public final class Recovery {
             String bootId,
             InstantSource clock,
             Consumer<String> notices) {
+        this(data, settings, bootId, clock, notices, ProgressListener.NONE);
+    }
+
+    /** The same, and {@code progress} follows each pass over the journal. */
+    public Recovery(
+            DataDirectory data,
+            StorageSettings settings,
+            String bootId,
+            InstantSource clock,
+            Consumer<String> notices,
+            ProgressListener progress) {
         this.data = data;
         this.settings = settings;
         this.clock = clock;
         this.notices = notices;
+        this.progress = progress;
         this.fingerprint = new DatabaseFingerprint(data);
         this.rebuilt = data.database().resolveSibling("config.db.rebuilt");
         this.survey = new JournalSurvey(data, settings, bootId);

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,13 +38,14 @@ public final class Node extends NodePart implements Mounted {
     /**
      * Starts a node; the mount answers when this returns.
      *
+     * @param progress follows the replay of the journal
      * @throws UserException when something is missing, in use or damaged; nothing is left behind
      *     then
      */
-    public static Node start(NodeConfig config) throws UserException {
+    public static Node start(NodeConfig config, ProgressListener progress) throws UserException {
         Node node = new Node(config);
         try {
-            node.start();
+            node.start(progress);
             return node;
         } catch (IOException e) {
             node.close();
@@ -56,7 +58,7 @@ public final class Node extends NodePart implements Mounted {
         new ReportStore.OfPmxcfs().withdrawAll();
     }
 
-    private synchronized void start() throws IOException {
+    private synchronized void start(ProgressListener progress) throws IOException {
         if (config.mount().isPresent()) {
             mount = Optional.of(new NodeMount(config, config.mount().get(), this::note));
         }
@@ -68,7 +70,7 @@ public final class Node extends NodePart implements Mounted {
             lock.recordMountPoint(config.place());
         }
         NodeStorage storage = started(new NodeStorage(config, lock, this::note));
-        storage.open();
+        storage.open(progress);
         mount.ifPresent(at -> at.follow(storage.tree().listeners()));
         engine = started(new NodeEngine(config, storage, this::note));
         if (engine.isSingle()) {

@@ -36,6 +36,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.FlushStatus;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Sequencer;
@@ -99,7 +100,7 @@ final class NodeStorage extends NodePart {
     // --- the start ------------------------------------------------------------------------------
 
     /** Opens journal and tree, as {@link StartDecision} says. */
-    void open() throws IOException {
+    void open(ProgressListener progress) throws IOException {
         ChronicleJournal.releaseReserve(config.data().journal()); // a full disk has no other
         DiskLimits.setObserver(config.data(), config.observed().isPresent());
         if (config.observed().isPresent()) {
@@ -122,7 +123,8 @@ final class NodeStorage extends NodePart {
                         config.storage(),
                         BootId.read(config.machine().bootIdFile()),
                         Clock.systemUTC(),
-                        isExpected ? LOG::debug : notices::accept);
+                        isExpected ? LOG::debug : notices::accept,
+                        progress);
         StartFacts found =
                 recovery.examination()
                         .find(

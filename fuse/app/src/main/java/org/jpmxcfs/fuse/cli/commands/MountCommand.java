@@ -26,6 +26,7 @@ import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.StartProgress;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
@@ -258,7 +259,7 @@ public final class MountCommand extends PrintingCommand {
     }
 
     private void serveNode(NodeConfig config, StopOnSignal stop) throws UserException {
-        Node node = Node.start(config);
+        Node node = Node.start(config, new StartProgress(this::notifyLauncher));
         if (detached) {
             // In the foreground, the log has shown them already.
             node.notices().forEach(notice -> err.println("jpmxcfs: " + notice));
@@ -268,6 +269,13 @@ public final class MountCommand extends PrintingCommand {
             err.flush();
         }
         serve(node, config, stop, node::readOnlyReason);
+    }
+
+    /** In the foreground, the log shows the progress. */
+    private void notifyLauncher(String progress) {
+        if (detached) {
+            note(progress);
+        }
     }
 
     private void mentionService() {

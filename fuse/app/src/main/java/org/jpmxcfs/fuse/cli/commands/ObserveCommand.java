@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.data.StorageSettings;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
 import org.jpmxcfs.fuse.machine.systemd.ServiceNotice;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.machine.systemd.StartProgress;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.Node;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -149,7 +150,7 @@ public final class ObserveCommand extends PrintingCommand {
         HeapLimit.begin();
         NodeConfig config = config();
         try (StopOnSignal stop = StopOnSignal.begin();
-                Node running = Node.start(config)) {
+                Node running = Node.start(config, new StartProgress(report -> {}))) {
             stop.started(running);
             String line =
                     "observing %s: node %s, history in %s"

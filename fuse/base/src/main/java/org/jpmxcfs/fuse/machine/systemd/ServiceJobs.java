@@ -42,7 +42,7 @@ public record ServiceJobs(Map<String, String> types) {
             awaited.ifPresent(unit -> LOG.info("serving until {} has stopped", unit));
             long startNanos = System.nanoTime();
             while (awaited.isPresent() && System.nanoTime() - startNanos < DELAY_MAX.toNanos()) {
-                ServiceNotice.stopDelayed(
+                ServiceNotice.extendTimeout(
                         "serving until " + awaited.get() + " has stopped", STOP_MAX);
                 LockSupport.parkNanos(PAUSE.toNanos());
                 awaited = list().awaited();

@@ -24,8 +24,8 @@ public final class ServiceNotice {
         send("READY=1\nSTATUS=" + status + "\n");
     }
 
-    /** The daemon delays its stop, which may take this long from now on. */
-    static void stopDelayed(String reason, Duration limit) {
+    /** The start or stop is delayed, and may take this long from now on. */
+    static void extendTimeout(String reason, Duration limit) {
         send(
                 "EXTEND_TIMEOUT_USEC="
                         + TimeUnit.MICROSECONDS.convert(limit)

@@ -1,0 +1,62 @@
+package org.jpmxcfs.fuse.machine.systemd;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports a long replay at a start. Each report restarts the timeouts of systemd and the launcher.
+ * There is no timer, so a replay that hangs still times out. One thread at a time.
+ */
+public final class StartProgress implements ProgressListener {
+    /** How each report begins. The launcher has the same words. */
+    static final String PREFIX = "reading the journal: ";
+
+    private static final Logger LOG = LoggerFactory.getLogger(StartProgress.class);
+    private static final Duration FIRST_AFTER = Duration.ofSeconds(2);
+    private static final Duration PERIOD = Duration.ofSeconds(3);
+
+    /** The units' TimeoutStartSec: what follows the replay gets as long as a usual start. */
+    private static final Duration EXTENSION = Duration.ofMinutes(5);
+
+    private final Consumer<String> lines;
+    private final LongSupplier nanoTime;
+    private long lastDone = -1; // negative before the first call
+    private long dueNanos;
+
+    /** Reports to the log and to systemd, and also to {@code lines}. */
+    public StartProgress(Consumer<String> lines) {
+        this(lines, System::nanoTime);
+    }
+
+    StartProgress(Consumer<String> lines, LongSupplier nanoTime) {
+        this.lines = lines;
+        this.nanoTime = nanoTime;
+    }
+
+    /** A lower count is progress, too: each phase of a start counts from 0. */
+    @Override
+    public void advance(long done, long all) {
+        long nowNanos = nanoTime.getAsLong();
+        if (lastDone < 0) {
+            dueNanos = nowNanos + FIRST_AFTER.toNanos();
+        } else if (done != lastDone && nowNanos - dueNanos >= 0) {
+            dueNanos = nowNanos + PERIOD.toNanos();
+            report(done, all);
+        }
+        lastDone = done;
+    }
+
+    private void report(long done, long all) {
+        String line =
+                all > 0 && done <= all
+                        ? PREFIX + "%d of %d entries (%d %%)".formatted(done, all, 100 * done / all)
+                        : PREFIX + done + " entries";
+        ServiceNotice.extendTimeout(line, EXTENSION);
+        LOG.info(line);
+        lines.accept(line);
+    }
+}
