@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.lang.ref.Cleaner;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,9 +20,10 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.Invariants;
-import org.jpmxcfs.materializer.history.DatabaseRebuild;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.Backups;
+import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.DatabaseRepair;
@@ -118,6 +120,28 @@ public final class Materializer implements AutoCloseable {
             MaterializerConfig config,
             LongSupplier nanoClock)
             throws IOException {
+        ProgressListener logging =
+                (done, all) -> {
+                    if (done % REPORT_ENTRIES == 0) {
+                        LOG.info(
+                                "replayed the journal up to entry {} of {}",
+                                replayTo - all + done,
+                                replayTo);
+                    }
+                };
+        return open(store, journal, journalId, replayTo, config, nanoClock, logging);
+    }
+
+    /** Opens as above, and reports the replay to a listener instead of the log. */
+    public static Materializer open(
+            SqliteStore store,
+            Journal journal,
+            UUID journalId,
+            long replayTo,
+            MaterializerConfig config,
+            LongSupplier nanoClock,
+            ProgressListener progress)
+            throws IOException {
         store.requireContinuation(journalId, journal.firstIndex(), journal.lastIndex());
         SnapshotInstallation.discardLeftovers(store.file());
         Materializer materializer =
@@ -125,7 +149,7 @@ public final class Materializer implements AutoCloseable {
         if (store.position().journalId().isEmpty()) {
             store.setJournal(journalId);
         }
-        materializer.replay(replayTo);
+        materializer.replay(replayTo, progress);
         materializer.tree().locks().reset();
         materializer.databaseUsable();
         materializer.flushing.start();
@@ -141,7 +165,7 @@ public final class Materializer implements AutoCloseable {
         return new StoredTree(store, tree);
     }
 
-    private void replay(long toIndex) throws IOException {
+    private void replay(long toIndex, ProgressListener progress) throws IOException {
         Tree tree = tree();
         long from = tree.appliedIndex() + 1;
         if (toIndex < from) {
@@ -154,9 +178,7 @@ public final class Materializer implements AutoCloseable {
                 if (tree.pendingBytes() >= flushAtBytes) {
                     flushAtBytes = flushInReplay() ? config.flushBytes() : 2 * tree.pendingBytes();
                 }
-                if (index % REPORT_ENTRIES == 0) {
-                    LOG.info("replayed the journal up to entry {} of {}", index, toIndex);
-                }
+                progress.advance(index - from + 1, toIndex - from + 1);
             }
         }
     }
@@ -488,18 +510,25 @@ public final class Materializer implements AutoCloseable {
      * it is rebuilt from the base and the journal.
      */
     public void enableRepair(Path base, InstantSource clock) {
+        enableRepair(base, null, clock);
+    }
+
+    /**
+     * As above, from a checkpoint of the history's index, whose directory may be missing or null.
+     */
+    public void enableRepair(Path base, Path indexDirectory, InstantSource clock) {
         repair =
                 new DatabaseRepair(
-                        (target, index) ->
-                                DatabaseRebuild.run(
-                                        base,
-                                        target,
-                                        journal,
-                                        journalId,
-                                        index,
-                                        ProgressListener.NONE),
-                        clock);
+                        (target, index) -> rebuild(target, index, base, indexDirectory), clock);
         store().repairWith(repair);
+    }
+
+    private void rebuild(Path target, long index, Path base, Path indexDirectory)
+            throws IOException {
+        DatabaseOrigin.requireIntact(base); // a timeline would take a missing one for an empty tree
+        try (Timeline timeline = Timeline.open(journal, journalId, base, indexDirectory)) {
+            timeline.rebuild(target, index, List.of(), ProgressListener.NONE);
+        }
     }
 
     /** The repair of the database; null before {@link #enableRepair}. */

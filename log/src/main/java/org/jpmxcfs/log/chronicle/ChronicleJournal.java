@@ -183,7 +183,14 @@ public final class ChronicleJournal implements Journal {
                     "no entry %d; the journal holds %d to %d"
                             .formatted(fromIndex, firstIndex(), lastIndex));
         }
-        return segments.reader(fromIndex);
+        return near != null && holds(fromIndex, near)
+                ? new SegmentReader(segments, fromIndex, near)
+                : segments.reader(fromIndex);
+    }
+
+    @Override
+    public boolean holds(long index, RecordPosition position) {
+        return index <= lastIndex && segments.segments().holds(index, position);
     }
 
     /** The entries that exist at present. Reading those that are dropped meanwhile fails. */

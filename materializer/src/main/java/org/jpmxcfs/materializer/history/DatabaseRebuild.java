@@ -73,22 +73,25 @@ public final class DatabaseRebuild {
         return write(target, index, progress, true);
     }
 
+    /** Replays from the base. A backup has the format of pmxcfs. */
+    long write(Path target, long index, ProgressListener progress, boolean isBackup)
+            throws IOException {
+        return writeThroughScratch(target, isBackup, scratch -> replay(scratch, index, progress));
+    }
+
+    /** Creates a database, and returns its last entry. */
+    @FunctionalInterface
+    interface Filling {
+        long fill(Path scratch) throws IOException;
+    }
+
     /** Changes pass through a file beside the target, so the memory does not grow with them. */
-    private long write(Path target, long index, ProgressListener progress, boolean isBackup)
+    static long writeThroughScratch(Path target, boolean isBackup, Filling filling)
             throws IOException {
         Path scratch = target.resolveSibling(target.getFileName() + Backups.SCRATCH);
         Backups.discard(scratch);
         try {
-            boolean hasBase = base.copyTo(scratch);
-            long reached;
-            try (SqliteStore store = SqliteStore.open(scratch)) {
-                UUID owner = hasBase ? store.position().journalId().orElse(null) : journalId;
-                if (!journalId.equals(owner)) {
-                    throw mismatch(
-                            "the base database does not belong to the journal beside it; see 'jpmxcfs db check'");
-                }
-                reached = replay(store, index, progress);
-            }
+            long reached = filling.fill(scratch);
             if (isBackup) {
                 Backups.exportTo(scratch, target);
             } else {
@@ -97,6 +100,25 @@ public final class DatabaseRebuild {
             return reached;
         } finally {
             Backups.discard(scratch);
+        }
+    }
+
+    private long replay(Path scratch, long index, ProgressListener progress) throws IOException {
+        boolean hasBase = base.copyTo(scratch);
+        try (SqliteStore store = SqliteStore.open(scratch)) {
+            if (!hasBase) {
+                store.setJournal(journalId);
+            }
+            if (!store.position().follows(journalId)) {
+                throw mismatch(
+                        "the base database does not belong to the journal beside it; see 'jpmxcfs db check'");
+            }
+            return replay(store, index, progress);
+        } catch (IllegalArgumentException e) {
+            throw new StoreException(
+                    StoreException.Reason.DAMAGED,
+                    "the base database is damaged: " + e.getMessage(),
+                    e);
         }
     }
 

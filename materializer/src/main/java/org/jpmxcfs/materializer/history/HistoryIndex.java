@@ -13,11 +13,17 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
+import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.util.BinarySearch;
 import org.jpmxcfs.log.util.WorkBudget;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,10 +80,14 @@ public final class HistoryIndex {
             }
             boolean follows =
                     parts.isEmpty() ? part.firstIndex() <= next : part.firstIndex() == next;
-            if (!follows || !entries.holds(part.lastIndex(), part.end())) {
+            if (!follows) {
                 break;
             }
             parts.add(part);
+        }
+        // A truncation affects all later parts. A segment that is lost affects only its own.
+        while (!parts.isEmpty() && !entries.holds(last(parts).lastIndex(), last(parts).end())) {
+            parts.remove(parts.size() - 1);
         }
         return new HistoryIndex(directory, journalId, baseIndex, parts, null);
     }
@@ -127,7 +137,11 @@ public final class HistoryIndex {
             return List.of();
         }
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+            Predicate<String> isName =
+                    Pattern.compile("00\\d{18}" + Pattern.quote(ending)).asMatchPredicate();
+            return files.filter(file -> isName.test(file.getFileName().toString()))
+                    .sorted()
+                    .toList();
         } catch (IOException e) {
             LOG.debug("{} cannot be read", directory, e);
             return List.of();
@@ -164,6 +178,28 @@ public final class HistoryIndex {
         return isEnd(index) && parts.get(firstUpTo(index)).isIntact()
                 ? parts.get(firstUpTo(index)).end()
                 : null;
+    }
+
+    /**
+     * Whether the last entry of a part is still the one that was indexed. An index that was
+     * restored from another copy of the directory may name the same segments.
+     */
+    boolean isConfirmedAt(long index) {
+        RecordPosition end = placeBehind(index);
+        if (end == null) {
+            return false;
+        }
+        IndexPart part = parts.get(firstUpTo(index));
+        try (JournalReader reader = journal.source().reader(index, end)) {
+            Entry entry = reader.next();
+            return entry != null
+                    && end.equals(reader.position())
+                    && entry.timeMillis() >= part.oldestMillis()
+                    && entry.timeMillis() <= part.newestMillis();
+        } catch (JournalException e) {
+            LOG.debug("entry {} cannot be read", index, e);
+            return false;
+        }
     }
 
     private boolean isEnd(long index) {
@@ -214,11 +250,46 @@ public final class HistoryIndex {
 
     private StateFile state(Path file) {
         try {
-            return StateFile.open(file, journalId);
+            StateFile state = StateFile.open(file, journalId);
+            return state != null && state.index() == lastIndexOf(file) ? state : null;
         } catch (IOException | BufferUnderflowException e) {
             LOG.debug("{} cannot be read", file, e);
             return null;
         }
+    }
+
+    /**
+     * An entry since which a file of the stored state of {@code index} is unchanged.
+     *
+     * <p>A crashed service leaves a temporary file, whose changes every later part may omit. A
+     * search through them would replay the journal, so the stored states are compared first.
+     */
+    long unchangedSince(String name, Attributes file, long index) {
+        String target = AtomicWrites.targetOf(name);
+        if (target.equals(name)) {
+            return index;
+        }
+        // Only a transfer can change a content and keep the attributes, and it is never omitted.
+        int named = firstUpTo(index);
+        while (named > 0 && parts.get(named).isIntact() && !parts.get(named).names(name)) {
+            named--;
+        }
+        long oldest = parts.get(named).lastIndex();
+        List<Path> states =
+                files(directory, STATE).stream()
+                        .filter(state -> lastIndexOf(state) >= oldest && lastIndexOf(state) < index)
+                        .toList();
+        int first = BinarySearch.firstFrom(states.size(), i -> !holds(states.get(i), file));
+        return first == states.size() ? index : lastIndexOf(states.get(first));
+    }
+
+    private boolean holds(Path stateFile, Attributes file) {
+        StateFile state = state(stateFile);
+        if (state == null) {
+            return false;
+        }
+        state.load(new TreeLoader());
+        return file.equals(state.get(file.inode()));
     }
 
     /** The newest change of a path before an entry; null if there is none. */
@@ -230,9 +301,9 @@ public final class HistoryIndex {
     /** The newest change of a name before an entry; null if there is none. */
     IndexPart.LocatedChange changeBefore(String name, long index) {
         String target = AtomicWrites.targetOf(name);
-        for (int i = parts.size() - 1; i >= 0; i--) {
+        for (int i = Math.min(firstUpTo(index), parts.size() - 1); i >= 0; i--) {
             IndexPart part = parts.get(i);
-            if (part.firstIndex() < index) {
+            if (part.mayChange(target) && part.firstIndex() < index) {
                 IndexPart.LocatedChange found =
                         complete(part, part.omits(target)).newestBefore(name, index);
                 if (found != null) {

@@ -137,6 +137,35 @@ public final class HistoryIndexer {
         }
     }
 
+    /** Durably deletes the parts and states that cover entries after {@code index}. */
+    public void dropAfter(long index) throws IOException {
+        for (Path file : HistoryIndex.files(directory, HistoryIndex.PARTS)) {
+            if (HistoryIndex.lastIndexOf(file) > index) {
+                keepPartsUpTo(index, file);
+            }
+        }
+        if (deleteIf(last -> last > index)) {
+            DurableFiles.sync(directory);
+        }
+        seenTo = Long.MIN_VALUE;
+        endedTo = Math.min(endedTo, index);
+    }
+
+    /** One file may hold the parts of months, so the earlier ones get a file of their own. */
+    private void keepPartsUpTo(long index, Path file) throws IOException {
+        List<IndexPart> kept =
+                IndexPart.open(file, journal -> true).stream()
+                        .takeWhile(part -> part.isIntact() && part.lastIndex() <= index)
+                        .toList();
+        if (!kept.isEmpty()) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            kept.forEach(part -> bytes.writeBytes(part.toBytes()));
+            put(
+                    file(kept.get(kept.size() - 1).lastIndex(), HistoryIndex.PARTS),
+                    bytes.toByteArray());
+        }
+    }
+
     private boolean deleteIf(LongPredicate condition) throws IOException {
         boolean isAny = false;
         for (String ending : List.of(HistoryIndex.PARTS, HistoryIndex.STATE)) {

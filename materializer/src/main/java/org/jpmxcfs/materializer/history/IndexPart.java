@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -73,12 +74,19 @@ final class IndexPart {
 
     private static final int UNKNOWN_AUTHOR = 0; // its number; it has no process
 
+    /** About as many names as one search reads. */
+    private static final int NAMES_A_SEARCH = 16;
+
+    private static final int FILTER_BITS_A_NAME = 32;
+
     private final ByteBuffer bytes;
     private final int nameCount;
     private final int placesAt; // of the names, by number
     private List<Author> authors; // null until the part was checked
     private final List<Author> omittedAuthors = new ArrayList<>();
     private final Map<String, List<LocatedChange>> lookedUp = new HashMap<>(); // by name
+    private int searchCount;
+    private BitSet filter; // by the hashes of its files; null until searches have cost as much
 
     /** A change with what is needed to read its content. */
     record LocatedChange(PathChange change, RecordPosition place, boolean isWhole) {}
@@ -115,6 +123,10 @@ final class IndexPart {
      * journal, and everything after it.
      */
     static List<IndexPart> open(Path file, UUID journalId) throws IOException {
+        return open(file, journalId::equals);
+    }
+
+    static List<IndexPart> open(Path file, Predicate<UUID> isJournal) throws IOException {
         List<IndexPart> parts = new ArrayList<>();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             ByteBuffer all = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
@@ -123,9 +135,10 @@ final class IndexPart {
                 int length = rest.getInt(LENGTH_AT);
                 boolean isOurs =
                         (rest.getInt(0) == MAGIC || rest.getInt(0) == MAGIC_WITHOUT_TIMES)
-                                && rest.getLong(JOURNAL_AT) == journalId.getMostSignificantBits()
-                                && rest.getLong(JOURNAL_AT + Long.BYTES)
-                                        == journalId.getLeastSignificantBits();
+                                && isJournal.test(
+                                        new UUID(
+                                                rest.getLong(JOURNAL_AT),
+                                                rest.getLong(JOURNAL_AT + Long.BYTES)));
                 if (!isOurs || length < HEADER_BYTES || length > rest.limit()) {
                     break;
                 }
@@ -305,6 +318,31 @@ final class IndexPart {
         return omits(name)
                 || read(name).stream()
                         .anyMatch(found -> found.change().kind() != PathChange.Kind.TAKEOVER);
+    }
+
+    /**
+     * False only if neither a file nor a temporary one for it has changed. This is a Bloom filter,
+     * because a rebuild asks thousands of parts for each file.
+     */
+    boolean mayChange(String target) {
+        if (filter == null) {
+            if (++searchCount <= nameCount / NAMES_A_SEARCH || !isIntact()) {
+                return true;
+            }
+            filter = new BitSet(Integer.highestOneBit(2 * nameCount + 1) * FILTER_BITS_A_NAME);
+            for (int place = 0; place < nameCount; place++) {
+                filter.set(bitOf(AtomicWrites.targetOf(nameAt(place))));
+            }
+        }
+        return filter.get(bitOf(target));
+    }
+
+    private int bitOf(String target) {
+        return target.hashCode() & (filter.size() - 1);
+    }
+
+    boolean names(String name) {
+        return isName(firstNameFrom(name), name);
     }
 
     boolean hasTransfer() {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.history.IndexPart.LocatedChange;
@@ -33,6 +34,7 @@ final class IndexedContents {
     private final Map<Long, Tree> trees = new HashMap<>(); // by their last entries
     // What each transfer brought, by its last entry and the inode.
     private final Map<Long, Map<Long, byte[]>> transferred = new HashMap<>();
+    private long transferredBytes;
 
     IndexedContents(Timeline timeline) {
         this.timeline = timeline;
@@ -51,11 +53,15 @@ final class IndexedContents {
 
     private synchronized byte[] read(StateFile state, long inode) throws IOException {
         String path = state.pathOf(inode);
-        return path == null
-                ? EMPTY
-                : read(timeline.historyIndex(), path, state.index(), inode)
-                        .flatMap(PathVersion::content)
-                        .orElse(EMPTY);
+        if (path == null) {
+            return EMPTY;
+        }
+        Attributes file = state.get(inode);
+        HistoryIndex changes = timeline.historyIndex();
+        return read(changes, path, changes.unchangedSince(path, file, state.index()), inode)
+                .flatMap(PathVersion::content)
+                .filter(content -> content.length == file.size())
+                .orElseThrow(() -> timeline.lackOf(path));
     }
 
     /** What was at a path below the root after an entry, which the index must cover. */
@@ -115,7 +121,13 @@ final class IndexedContents {
             return Arrays.copyOf(before, located.change().sizeAfter());
         }
         Entry entry = timeline.source().entry(located.change().index(), located.place());
-        Mutation.Write write = (Mutation.Write) entry.mutation();
+        if (entry == null
+                || entry.timeMillis() != located.change().timeMillis()
+                || !(entry.mutation() instanceof Mutation.Write write)) {
+            throw new IOException(
+                    "entry %d is not the one in the index of the history"
+                            .formatted(located.change().index()));
+        }
         int offset = (int) write.offset();
         byte[] data = write.data();
         byte[] after = Arrays.copyOf(before, located.change().sizeAfter());
@@ -132,6 +144,7 @@ final class IndexedContents {
             long count = transfer.takeover().put() + (long) transfer.takeover().removed();
             long first = Math.max(timeline.baseIndex() + 1, transfer.index() - count - OTHER_PARTS);
             boolean hasBegun = false;
+            long bytes = 0;
             try (JournalReader reader = timeline.source().reader(first, null)) {
                 for (long index = first; index < transfer.index(); index++) {
                     Mutation part = reader.next().mutation();
@@ -140,10 +153,16 @@ final class IndexedContents {
                         rows.clear();
                     } else if (hasBegun && part instanceof Transfer.Row row) {
                         rows.put(row.inode(), row.data());
+                        bytes += row.data().length;
+                        if (transferredBytes + bytes > Limits.TREE_BYTES_MAX) {
+                            transferred.clear();
+                            transferredBytes = 0;
+                        }
                     }
                 }
             }
             transferred.put(transfer.index(), rows);
+            transferredBytes += bytes;
         }
         return rows;
     }
@@ -164,6 +183,6 @@ final class IndexedContents {
         }
         return node.isDirectory()
                 ? Optional.of(new PathVersion(path, Optional.empty()))
-                : file(path, tree.content(node.inode()).toBytes(), writes);
+                : file(path, tree.contentOnce(node.inode()).toBytes(), writes);
     }
 }

@@ -137,6 +137,11 @@ final class StateFile {
         return above == null ? row.name() : above + '/' + row.name();
     }
 
+    /** The attributes of a node; null if it does not exist. Requires {@link #load}. */
+    Attributes get(long inode) {
+        return rows.get(inode);
+    }
+
     /** Zeros in the size of a file, in place of its content. Requires {@link #load}. */
     byte[] zeros(long inode) {
         return new byte[rows.get(inode).size()];

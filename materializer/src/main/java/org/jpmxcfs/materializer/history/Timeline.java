@@ -1,10 +1,12 @@
 package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -12,23 +14,31 @@ import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.ContentSource;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The states of a journal, from the one that it starts with. Another process may append to the
  * journal meanwhile. One thread.
  */
 public final class Timeline implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
     private static final int NEAR_ENTRIES = 64 << 10;
 
     private final EntrySource entries;
+    private final UUID journalId;
+    private final Path baseFile;
     private final DatabaseReader base; // null if the journal starts from an empty tree
     private final long baseIndex;
     private final HistoryIndex historyIndex;
@@ -38,12 +48,16 @@ public final class Timeline implements AutoCloseable {
 
     private Timeline(
             EntrySource entries,
+            UUID journalId,
+            Path baseFile,
             DatabaseReader base,
             long baseIndex,
             long lastIndex,
             HistoryIndex historyIndex) {
         this.historyIndex = historyIndex.with(this);
         this.entries = entries;
+        this.journalId = journalId;
+        this.baseFile = baseFile;
         this.base = base;
         this.baseIndex = baseIndex;
         this.lastIndex = lastIndex;
@@ -74,7 +88,7 @@ public final class Timeline implements AutoCloseable {
             }
             HistoryIndex historyIndex =
                     HistoryIndex.open(indexDirectory, journalId, entries, reached);
-            return new Timeline(entries, base, reached, last, historyIndex);
+            return new Timeline(entries, journalId, baseFile, base, reached, last, historyIndex);
         } catch (IOException e) {
             if (base != null) {
                 base.close();
@@ -213,9 +227,11 @@ public final class Timeline implements AutoCloseable {
         TreeLoader loader = new TreeLoader();
         state.load(loader);
         Tree tree = loader.load(contents, new LockTable(() -> 0), Long.MAX_VALUE);
-        long last = state.index();
-        return new Replayer(
-                tree, entries.reader(last + 1, historyIndex.placeBehind(last)), changes -> {});
+        return new Replayer(tree, entriesAfter(state), changes -> {});
+    }
+
+    JournalReader entriesAfter(StateFile state) throws IOException {
+        return entries.reader(state.index() + 1, historyIndex.placeBehind(state.index()));
     }
 
     /** A replayer for the sizes of files up to {@code last}, which starts at or before an entry. */
@@ -270,8 +286,96 @@ public final class Timeline implements AutoCloseable {
     public long writeTo(Path target, long index, UUID journalId, ProgressListener progress)
             throws IOException {
         requireHeld(index);
-        return new DatabaseRebuild(entries, journalId, this::copyBase)
-                .exportTo(target, index, progress);
+        if (!writeFromCheckpoint(target, index, List.of(), progress, /* isBackup= */ true)) {
+            new DatabaseRebuild(entries, journalId, this::copyBase)
+                    .exportTo(target, index, progress);
+        }
+        return index;
+    }
+
+    /**
+     * The entry of the stored state from which a rebuild starts; {@link #baseIndex} if there is
+     * none.
+     */
+    public long checkpointUpTo(long index) {
+        StateFile state = checkpoint(index);
+        return state == null ? baseIndex : state.index();
+    }
+
+    /** The newest stored state up to an entry that the journal confirms; null if there is none. */
+    private StateFile checkpoint(long index) {
+        StateFile state = historyIndex.stateUpTo(index);
+        while (state != null && !historyIndex.isConfirmedAt(state.index())) {
+            state = historyIndex.stateUpTo(state.index() - 1);
+        }
+        return state;
+    }
+
+    /**
+     * Writes a database that the journal continues after one entry. It starts from {@link
+     * #checkpointUpTo}; if that fails, it starts again from the base, and so does the progress. The
+     * target is replaced atomically.
+     *
+     * @param databases that may save reading old entries; they are not changed, and may be missing,
+     *     outdated, edited or damaged
+     */
+    public void rebuild(Path target, long index, List<Path> databases, ProgressListener progress)
+            throws IOException {
+        requireHeld(index);
+        if (!writeFromCheckpoint(target, index, databases, progress, /* isBackup= */ false)) {
+            if (base != null) {
+                DatabaseOrigin.requireIntact(baseFile);
+            }
+            new DatabaseRebuild(entries, journalId, this::copyBase)
+                    .write(target, index, progress, /* isBackup= */ false);
+        }
+    }
+
+    /** Returns false if a replay from the base has to do it. */
+    private boolean writeFromCheckpoint(
+            Path target,
+            long index,
+            List<Path> databases,
+            ProgressListener progress,
+            boolean isBackup)
+            throws IOException {
+        StateFile state = checkpoint(index);
+        if (state == null) {
+            return false;
+        }
+        try {
+            DatabaseRebuild.writeThroughScratch(
+                    target,
+                    isBackup,
+                    scratch -> {
+                        try (SqliteStore store = SqliteStore.open(scratch);
+                                CheckpointReplay replay =
+                                        new CheckpointReplay(this, state, store)) {
+                            store.setJournal(journalId);
+                            replay.to(index, databases, progress);
+                            return index;
+                        } catch (UncheckedIOException e) {
+                            throw e.getCause();
+                        }
+                    });
+            return true;
+        } catch (StoreException e) {
+            throw e; // of the target or the base, which a full replay needs, too
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("the state of entry {} is unusable", state.index(), e);
+            return false;
+        }
+    }
+
+    /** The failure for a file of a stored state whose content neither entries nor base provide. */
+    IOException lackOf(String path) {
+        String lack = "the journal does not hold the content of " + Names.toText(path);
+        // Then the tree was not empty at the beginning, as a full replay would assume.
+        return base == null
+                ? new StoreException(
+                        StoreException.Reason.DAMAGED,
+                        "%s is missing, and %s".formatted(baseFile, lack))
+                : new IOException(lack);
     }
 
     private boolean copyBase(Path target) throws StoreException {

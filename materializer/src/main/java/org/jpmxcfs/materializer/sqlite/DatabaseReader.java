@@ -7,7 +7,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.materializer.sqlite.SqliteConnections.Queries;
+import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.ContentSource;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
@@ -158,6 +160,26 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
                     });
         } catch (StoreException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * The content of a file if its checksum shows that we stored it with these attributes. Empty if
+     * it is of another version, edited or unreadable.
+     */
+    public synchronized Optional<byte[]> readIfStoredWith(Attributes node) {
+        try {
+            selectContent.setLong(1, node.inode());
+            try (ResultSet rows = selectContent.executeQuery()) {
+                byte[] content = rows.next() ? rows.getBytes(1) : null;
+                boolean isIntact =
+                        content != null
+                                && content.length == node.size()
+                                && sum.of(RowWriter.row(node), content) == rows.getLong(2);
+                return isIntact ? Optional.of(content) : Optional.empty();
+            }
+        } catch (SQLException damaged) {
+            return Optional.empty();
         }
     }
 

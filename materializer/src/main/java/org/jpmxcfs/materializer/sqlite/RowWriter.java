@@ -95,9 +95,7 @@ final class RowWriter implements AutoCloseable {
             add(DELETE, inode);
             add(DELETE_SUM, inode);
         }
-        for (Changes.Row change : changes.rows()) {
-            put(change);
-        }
+
         if (after.treeVersion() != before.treeVersion()) {
             putRow(rootRow(changes.root()), null);
         }
@@ -109,6 +107,14 @@ final class RowWriter implements AutoCloseable {
         }
         for (RequestLedger.Row row : changes.ledger()) {
             add(PUT_LEDGER, Integer.toUnsignedLong(row.origin()), row.replies());
+        }
+        commit(changes.rows(), after);
+    }
+
+    /** Stores rows, the statements that were added before, and a state in one transaction. */
+    void commit(List<Changes.Row> rows, DatabasePosition after) throws SQLException {
+        for (Changes.Row row : rows) {
+            put(row);
         }
         SqliteConnections.begin(connection);
         for (PreparedStatement statement : statements.values()) {
@@ -232,7 +238,7 @@ final class RowWriter implements AutoCloseable {
                 Names.toBytes(line.text()));
     }
 
-    private static StoredRow row(Attributes attributes) {
+    static StoredRow row(Attributes attributes) {
         return new StoredRow(
                 attributes.inode(),
                 attributes.parent(),

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jpmxcfs.log.DurableFiles;
@@ -169,6 +170,16 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                     isCheckpointed = false;
                     writer().commit(changes, state, next);
                     state = next;
+                });
+    }
+
+    /** Adds rows, of about this size, that the stored state lacks. The position stays. */
+    public synchronized void put(List<Changes.Row> rows, long bytes) throws StoreException {
+        write(
+                () -> {
+                    WalSpaceCheck.requireForCommit(file, bytes);
+                    isCheckpointed = false;
+                    writer().commit(rows, state);
                 });
     }
 

@@ -29,6 +29,11 @@ public final class Content {
         return bytes.length == 0 ? EMPTY : new Content(bytes, bytes.length);
     }
 
+    /** The content of a node without bytes; never written if it is unchanged since its creation. */
+    public static Content emptyOf(Attributes node) {
+        return node.version() == node.inode() ? NEVER_WRITTEN : EMPTY;
+    }
+
     public int size() {
         return size;
     }

@@ -11,11 +11,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.TestSeed;
@@ -159,6 +166,126 @@ class HistoryIndexTest {
                 }
             }
         }
+    }
+
+    @Test
+    void shouldRebuildTheDatabaseOfAFullReplay() throws IOException {
+        // given
+        Random random = new Random(TestSeed.get());
+        indexing = indexer(2 + random.nextInt(30));
+        for (int round = 0; round < 4; round++) {
+            writeRequests(random);
+            writeWithMoves(random, 120);
+            takeOver(random);
+            writeWithMoves(random, 30);
+            if (round < 3) {
+                build();
+            }
+        }
+        // then
+        assertSameDatabases(random, "checksum");
+        // when retention has advanced the base
+        store(base, journal.lastIndex() / 8);
+        // then
+        assertSameDatabases(random, "checksum");
+        // when contents are redacted, with the digests that cover them
+        journal.endSegment();
+        write(random, 1);
+        assertTrue(
+                journal.rewrite(
+                        0,
+                        entry ->
+                                entry.index() % 3 == 0
+                                                || entry.mutation() instanceof Transfer.Committed
+                                        ? RemovedContent.removeFrom(entry)
+                                        : entry,
+                        nanos -> true));
+        // then: only a checkpoint still knows the checksum
+        assertSameDatabases(random, "0");
+        // when files of the index are damaged
+        for (String ending : List.of(HistoryIndex.STATE, HistoryIndex.PARTS)) {
+            List<Path> files = HistoryIndex.files(HistoryIndex.in(dir.resolve("journal")), ending);
+            flipBit(files.get(random.nextInt(files.size())), random);
+            // then
+            assertSameDatabases(random, "0");
+        }
+    }
+
+    /** Fills the ledger and the cluster log. */
+    private void writeRequests(Random random) throws IOException {
+        for (int i = 0; i < 5; i++) {
+            long index = journal.lastIndex() + 1;
+            Mutation line = new Mutation.LogMessage(6, 7, "node", "user", "tag", "line " + index);
+            journal.append(
+                    new Entry(
+                            index,
+                            0,
+                            2 + random.nextInt(9),
+                            index,
+                            1_000 * (1_000 + index),
+                            AUTHOR,
+                            line));
+        }
+    }
+
+    private static void flipBit(Path file, Random random) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        Files.write(file, bytes);
+    }
+
+    private void assertSameDatabases(Random random, String checksumColumn) throws IOException {
+        Path expected = dir.resolve("expected.db");
+        Path actual = dir.resolve("actual.db");
+        Path other = dir.resolve("other.db");
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"));
+                Timeline plain = Timeline.open(from.snapshot(), from.id(), base, null);
+                Timeline indexed = past(from)) {
+            for (long index = plain.lastIndex();
+                    index > plain.baseIndex() + 40;
+                    index -= 1 + random.nextInt(250)) {
+                plain.rebuild(expected, index, List.of(), ProgressListener.NONE);
+                store(other, Math.min(index + random.nextInt(-40, 20), plain.lastIndex()));
+                flipBit(other, random);
+                Set<Long> totals = new HashSet<>();
+                indexed.rebuild(
+                        actual,
+                        index,
+                        List.of(dir.resolve("none"), other),
+                        (done, all) -> totals.add(all));
+                assertEquals(
+                        tables(expected, checksumColumn),
+                        tables(actual, checksumColumn),
+                        "entry " + index);
+                assertEquals(1, totals.size(), "it has started again from the base");
+            }
+        }
+    }
+
+    private static List<String> tables(Path database, String checksumColumn) throws IOException {
+        List<String> rows = new ArrayList<>();
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database);
+                Statement statement = connection.createStatement()) {
+            for (String query :
+                    List.of(
+                            "inode, parent, version, writer, mtime, type, name, hex(data) FROM tree",
+                            "* FROM jpmxcfs_sums",
+                            "* FROM jpmxcfs_log",
+                            "origin, hex(replies) FROM jpmxcfs_requests",
+                            checksumColumn
+                                    + ", journal_id, applied_index, tree_version FROM jpmxcfs_state")) {
+                try (ResultSet result = statement.executeQuery("SELECT " + query)) {
+                    while (result.next()) {
+                        for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                            rows.add(result.getString(i));
+                        }
+                    }
+                }
+            }
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
+        return rows;
     }
 
     private static void assertSameContents(Tree expected, Tree actual) {
