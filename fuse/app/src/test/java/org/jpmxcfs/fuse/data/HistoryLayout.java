@@ -1,0 +1,73 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jpmxcfs.fuse.data.RandomDamage.Target;
+import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+
+/**
+ * Where the entries and checkpoints of an undamaged data directory are.
+ *
+ * @param segments by their paths in the data directory
+ */
+record HistoryLayout(
+        long baseIndex,
+        long lastIndex,
+        Map<String, Span> segments,
+        NavigableSet<Long> checkpoints) {
+    /** The entries of a segment; {@code last} is below {@code first} if it has none. */
+    record Span(long first, long last) {
+        @Override
+        public String toString() {
+            return first + "-" + last;
+        }
+    }
+
+    static HistoryLayout of(NodeLife life) throws IOException {
+        DataDirectory data = life.data();
+        List<String> paths = Target.SEGMENT.in(data.path());
+        Map<String, Span> segments = new TreeMap<>();
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+            List<JournalStat.SegmentStat> stats = journal.stat().segments();
+            assertEquals(paths.size(), stats.size(), paths::toString);
+            long last = life.lastIndex();
+            for (int i = paths.size() - 1; i >= 0; i--) {
+                segments.put(paths.get(i), new Span(stats.get(i).firstIndex(), last));
+                last = stats.get(i).firstIndex() - 1;
+            }
+        }
+        NavigableSet<Long> checkpoints = new TreeSet<>();
+        for (String path : Target.INDEX.in(data.path())) {
+            if (path.endsWith(".state")) {
+                checkpoints.add(Long.parseLong(path.replaceAll("\\D", "")));
+            }
+        }
+        return new HistoryLayout(
+                DatabasePosition.indexOf(data.base()), life.lastIndex(), segments, checkpoints);
+    }
+
+    /** The past trees to compare: the base, the checkpoints, and both ends of each segment. */
+    NavigableSet<Long> samples() {
+        NavigableSet<Long> indexes = new TreeSet<>(checkpoints);
+        indexes.add(baseIndex);
+        segments.values().forEach(span -> indexes.addAll(List.of(span.first(), span.last())));
+        return indexes.subSet(baseIndex, true, lastIndex, true);
+    }
+
+    /** The last entries of the harmed segments. */
+    LongSummaryStatistics endsOfHarmed(RandomDamage damage) {
+        return damage.harms().stream()
+                .filter(harm -> harm.target() == Target.SEGMENT)
+                .mapToLong(harm -> segments.get(harm.path()).last())
+                .summaryStatistics();
+    }
+}

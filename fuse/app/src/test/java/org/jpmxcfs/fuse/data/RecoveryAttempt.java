@@ -1,0 +1,160 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cli.CommandRun;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.fuse.past.PastState;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.transport.raft.node.MarkFile;
+
+/** What an administrator can do with a data directory, on a copy. All output is transcribed. */
+final class RecoveryAttempt {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /**
+     * The result of a start.
+     *
+     * @param text its notices, and the reason of a refusal
+     * @param served empty if it was refused
+     */
+    record Start(String text, boolean hadDatabase, Optional<Served> served) {
+        boolean isRefused() {
+            return served.isEmpty();
+        }
+
+        Optional<TreeImage> tree() {
+            return served.map(Served::tree);
+        }
+
+        boolean hasRejoined() {
+            return served.filter(Served::hasRejoined).isPresent();
+        }
+
+        boolean isRebuild() {
+            return tree().filter(tree -> !tree.equals(TreeImage.EMPTY)).isPresent()
+                    && (!hadDatabase || text.contains("was rebuilt"));
+        }
+    }
+
+    /**
+     * What a node serves.
+     *
+     * @param openedIndex the last entry that the start has applied
+     * @param tree on a member also with the entries after its commit mark
+     */
+    record Served(long openedIndex, TreeImage tree, boolean hasRejoined) {}
+
+    private final DataDirectory data;
+    private final NodeLife life;
+    private final Consumer<String> transcript;
+
+    RecoveryAttempt(Path original, Path copy, NodeLife life, Consumer<String> transcript)
+            throws IOException {
+        this.data = new DataDirectory(DirectoryCopy.EXACT.copy(original, copy));
+        this.life = life;
+        this.transcript =
+                line ->
+                        transcript.accept(
+                                "[%s] %s"
+                                        .formatted(
+                                                copy.getFileName(),
+                                                line.replace(copy + "/", "").strip()));
+        life.prepareStart(data);
+    }
+
+    /** Starts the node, reads its tree, and stops it. */
+    Start start() throws IOException {
+        boolean hadDatabase = Files.exists(data.database());
+        StringJoiner text = new StringJoiner(" | ");
+        OpenStorage node;
+        try {
+            node = OpenStorage.of(data, InstantSource.system(), text::add);
+        } catch (IOException refusal) {
+            text.add(refusal.getMessage());
+            transcript.accept("start is refused: " + text);
+            return new Start(text.toString(), hadDatabase, Optional.empty());
+        }
+        try (node) {
+            transcript.accept("start: " + text);
+            long openedIndex = node.tree().appliedIndex();
+            node.catchUp();
+            TreeImage tree = TreeImage.of(node.tree());
+            boolean hasRejoined =
+                    node.marks().filter(MarkFile::isNewcomer).isPresent()
+                            && tree.equals(TreeImage.EMPTY);
+            long index = life.indexOf(tree);
+            transcript.accept(
+                    "serves "
+                            + (index < 0
+                                    ? tree.contents().keySet()
+                                    : "tree " + index + " of " + life.lastIndex()));
+            return new Start(
+                    text.toString(),
+                    hadDatabase,
+                    Optional.of(new Served(openedIndex, tree, hasRejoined)));
+        }
+    }
+
+    void removeDatabase() throws IOException {
+        transcript.accept("rm config.db");
+        Files.delete(data.database());
+        life.prepareStart(data);
+    }
+
+    /** What {@code db check} says of the next start; empty if it fails to say it. */
+    Optional<String> nextStart() throws IOException {
+        String json =
+                run("db", "check", "--json", "--corosync-conf=" + data.path().resolve("none"));
+        return Optional.ofNullable(JSON.readTree(json).path("nextStart").textValue());
+    }
+
+    /** Runs a command, and returns its standard output. */
+    String run(String... words) {
+        CommandRun run =
+                CommandRun.of(
+                        Stream.concat(Stream.of(words), Stream.of("--data-dir=" + data))
+                                .toArray(String[]::new));
+        transcript.accept(
+                "%s %s, status %d: %s%s"
+                        .formatted(words[0], words[1], run.status(), run.out(), run.err()));
+        assertFalse(run.err().contains("internal error"), run::err);
+        return run.out();
+    }
+
+    /** Those of these past trees that can be read. */
+    Map<Long, TreeImage> pastTrees(Collection<Long> indexes) {
+        Map<Long, TreeImage> trees = new TreeMap<>();
+        Set<String> failures = new LinkedHashSet<>();
+        // OpenPast.of would wait for the commit mark of a member that was killed.
+        try (OpenPast past = OpenPast.upTo(data, life.lastIndex())) {
+            for (long index : indexes) {
+                try (PastState then = past.at(index, ProgressListener.NONE)) {
+                    trees.put(index, TreeImage.of(then.tree()));
+                } catch (IOException | UncheckedIOException unreadable) {
+                    failures.add(unreadable.getMessage());
+                }
+            }
+        } catch (IOException unreadable) {
+            failures.add(unreadable.getMessage());
+        }
+        transcript.accept(
+                "past trees %s of %s are readable %s".formatted(trees.keySet(), indexes, failures));
+        return trees;
+    }
+}

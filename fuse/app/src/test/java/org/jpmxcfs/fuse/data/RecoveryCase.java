@@ -1,0 +1,307 @@
+package org.jpmxcfs.fuse.data;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.NodeLife.Role;
+import org.jpmxcfs.fuse.data.RandomDamage.Action;
+import org.jpmxcfs.fuse.data.RandomDamage.Target;
+import org.jpmxcfs.fuse.data.RecoveryAttempt.Start;
+
+/**
+ * One seed: a life, its damage, and the judgement of each {@link RecoveryProperty} that applies.
+ */
+final class RecoveryCase {
+    private static final Pattern NO_LOSS = Pattern.compile("(?i)nothing is lost");
+    private static final Pattern ENTRY = Pattern.compile("(?i)the tree as of entry (\\d+)");
+    private static final Pattern LOSS = Pattern.compile("(?i)entries (\\d+) to (\\d+) are lost");
+
+    private final Path directory;
+    private final Path damaged;
+    private final NodeLife.Origins origins;
+    private final Random random;
+    private final NodeLife life;
+    private final List<NodeLife> lives = new ArrayList<>(); // also the other node's, once needed
+    private final RandomDamage damage;
+    private final List<String> transcript = new ArrayList<>();
+    private final Map<RecoveryProperty, Boolean> results = new EnumMap<>(RecoveryProperty.class);
+
+    RecoveryCase(long seed, Path directory, NodeLife.Origins origins) throws IOException {
+        this.directory = directory;
+        this.origins = origins;
+        damaged = directory.resolve("damaged");
+        random = new Random(new SplittableRandom(seed).nextLong()); // adjacent seeds begin alike
+        life =
+                new NodeLife(
+                        directory.resolve("own"),
+                        Role.values()[Math.floorMod(seed, Role.values().length)],
+                        random);
+        lives.add(life);
+        damage = new RandomDamage(damaged, life, this::otherLife, random, transcript::add);
+    }
+
+    private NodeLife otherLife() throws IOException {
+        if (lives.size() == 1) {
+            lives.add(new NodeLife(directory.resolve("other"), life.role(), random));
+            lives.get(1).live(origins, random.nextInt(2, 9));
+        }
+        return lives.get(1);
+    }
+
+    /** Returns whether each property that applies has held. */
+    Map<RecoveryProperty, Boolean> run() {
+        try {
+            life.live(origins, random.nextInt(4, 16));
+            DirectoryCopy.EXACT.copy(life.data().path(), damaged);
+            HistoryLayout layout = HistoryLayout.of(life);
+            transcript.add(layout.toString());
+            damage.inflict();
+            Start first = judgeStarts(layout);
+            judgeInspection(first);
+            judgeRepair(first, layout);
+            expect(RecoveryProperty.NO_UNCHECKED_EXCEPTION, true);
+        } catch (IOException | RuntimeException | AssertionError | InternalError e) {
+            StringWriter trace = new StringWriter();
+            e.printStackTrace(new PrintWriter(trace));
+            trace.toString()
+                    .lines()
+                    .filter(line -> !line.matches("\tat (org.junit|java.base).*"))
+                    .forEach(transcript::add);
+            expect(RecoveryProperty.NO_UNCHECKED_EXCEPTION, false);
+        }
+        return results;
+    }
+
+    /** The lives, the damage and all messages. */
+    String transcript() {
+        return Stream.concat(lives.stream().map(NodeLife::toString), transcript.stream())
+                .collect(Collectors.joining("\n"));
+    }
+
+    private void expect(RecoveryProperty property, boolean holds) {
+        results.merge(property, holds, Boolean::logicalAnd);
+        if (!holds) {
+            transcript.add("VIOLATED: " + property);
+        }
+    }
+
+    private RecoveryAttempt attempt(String name) throws IOException {
+        return new RecoveryAttempt(damaged, directory.resolve(name), life, transcript::add);
+    }
+
+    // --- starts ---------------------------------------------------------------------------------
+
+    private Start judgeStarts(HistoryLayout layout) throws IOException {
+        RecoveryAttempt node = attempt("started");
+        Start first = judged(node.start());
+        if (damage.isWithin(Target.WRITTEN, Target.REACHED, Target.INDEX, Target.BASE, Target.WAL)
+                && !damage.has(Action.OVERLAY, Target.WAL)) {
+            expect(RecoveryProperty.LAGGING_DATABASE_LOSES_NOTHING, isNewest(first));
+        }
+        if (damage.isOnly(Action.OVERLAY, Target.DIRECTORY) && life.role() != Role.MEMBER) {
+            judgeBackup(damage.harms().get(0).source().orElseThrow(), first);
+        }
+        if (damage.isOnly(Action.REFRESH, Target.DIRECTORY)) {
+            Map<Long, TreeImage> past = node.pastTrees(layout.samples());
+            expect(
+                    RecoveryProperty.STALE_SEGMENTS_COST_NOTHING,
+                    isNewest(first)
+                            && layout.samples().stream().allMatch(index -> isRight(past, index)));
+        }
+        // A journal that continues the database of pmxcfs lacks the files which that had.
+        if (damage.isOnly(Action.REMOVE, Target.ALL_DATABASES)
+                && layout.baseIndex() == 0
+                && (life.role() == Role.OBSERVER || life.treeAt(0).equals(TreeImage.EMPTY))) {
+            expect(RecoveryProperty.WHOLE_JOURNAL_SUFFICES, isNewest(first) || first.hasRejoined());
+        }
+        expect(
+                RecoveryProperty.SECOND_START_SERVES_THE_SAME,
+                node.start().tree().equals(first.tree()));
+        if (!first.isRefused()) {
+            node.removeDatabase();
+            Start rebuilt = node.start();
+            boolean isSame =
+                    life.role() == Role.OBSERVER
+                            ? isNewest(rebuilt)
+                            : rebuilt.tree().equals(first.tree());
+            expect(
+                    RecoveryProperty.REBUILD_SERVES_THE_SAME,
+                    isSame || rebuilt.isRefused() || rebuilt.hasRejoined());
+        }
+        return first;
+    }
+
+    /** A backup cannot be told from a lagging database unless that was written since. */
+    private void judgeBackup(NodeLife.Backup backup, Start start) {
+        long index = start.tree().map(backup.of()::indexOf).orElse(-1L);
+        boolean isEvident =
+                !backup.of().equals(life) || life.writtenIndex() > backup.databaseIndex();
+        expect(
+                RecoveryProperty.UNPACKED_BACKUP_IS_SERVED,
+                index >= backup.databaseIndex() && (index <= backup.lastIndex() || !isEvident));
+    }
+
+    /** Judges the tree and the notices of the first start after the damage. */
+    private Start judged(Start start) throws IOException {
+        if (!start.isRefused() && !start.hasRejoined() && !mayBeEdited() && !isAllGone()) {
+            expect(
+                    RecoveryProperty.SERVED_TREE_EXISTED,
+                    lives.stream().anyMatch(one -> one.indexOf(start.tree().orElseThrow()) >= 0));
+        }
+        if (start.isRebuild()) {
+            expect(RecoveryProperty.REBUILD_NAMES_ITS_ENTRY, ENTRY.matcher(start.text()).find());
+        }
+        judgeStatements(start.text(), start, RecoveryProperty.NAMED_ENTRY_IS_SERVED);
+        return start;
+    }
+
+    /** A flipped bit counts as an edit if the database does not have its recorded time. */
+    private boolean mayBeEdited() {
+        return damage.has(Action.FLIP, Target.DATABASE)
+                && (damage.isMixed() || damage.has(Action.FLIP, Target.WRITTEN));
+    }
+
+    /** Without a database and a journal, the node is a new one. */
+    private boolean isAllGone() throws IOException {
+        return Target.DATABASE.in(damaged).isEmpty() && Target.SEGMENT.in(damaged).isEmpty();
+    }
+
+    private boolean isNewest(Start start) {
+        return start.tree().equals(Optional.of(life.treeAt(life.lastIndex())));
+    }
+
+    private boolean isRight(Map<Long, TreeImage> past, long index) {
+        return life.treeAt(index).equals(past.get(index));
+    }
+
+    // --- statements -----------------------------------------------------------------------------
+
+    private void judgeStatements(String text, Start start, RecoveryProperty ofEntry)
+            throws IOException {
+        if (start.isRefused()) {
+            return;
+        }
+        RecoveryAttempt.Served served = start.served().orElseThrow();
+        if (NO_LOSS.matcher(text).find() && hasEvidence()) {
+            expect(RecoveryProperty.NOTHING_IS_LOST_IS_TRUE, isNewest(start));
+        }
+        for (MatchResult entry : ENTRY.matcher(text).results().toList()) {
+            long index = Long.parseLong(entry.group(1));
+            expect(
+                    ofEntry,
+                    index == served.openedIndex()
+                            || lives.stream().anyMatch(one -> one.indexOf(served.tree()) == index));
+        }
+        for (MatchResult loss : LOSS.matcher(text).results().toList()) {
+            long first = Long.parseLong(loss.group(1));
+            long last = Long.parseLong(loss.group(2));
+            expect(
+                    RecoveryProperty.NAMED_LOSS_IS_TRUE,
+                    first <= last
+                            && lives.stream()
+                                    .filter(
+                                            one ->
+                                                    one.equals(life)
+                                                            || one.indexOf(served.tree()) >= 0)
+                                    .anyMatch(
+                                            one ->
+                                                    one.indexOf(served.tree()) < first
+                                                            && last <= one.lastIndex()));
+        }
+    }
+
+    /** Whether the damage has left a record of how far the database had come. */
+    private boolean hasEvidence() throws IOException {
+        Path written = new DataDirectory(damaged).fingerprint();
+        return (Files.exists(written) && Files.mismatch(written, life.data().fingerprint()) < 0)
+                || !Collections.disjoint(
+                        Target.REACHED.in(damaged), Target.REACHED.in(life.data().path()));
+    }
+
+    // --- commands -------------------------------------------------------------------------------
+
+    private void judgeInspection(Start first) throws IOException {
+        RecoveryAttempt node = attempt("inspected");
+        Optional<String> next = node.nextStart();
+        boolean isPredicted =
+                next.isPresent() && next.get().startsWith("refused: ") == first.isRefused();
+        expect(RecoveryProperty.CHECK_PREDICTS_REFUSAL, isPredicted);
+        if (isPredicted) {
+            judgeStatements(next.get(), first, RecoveryProperty.CHECK_PREDICTS_ENTRY);
+            if (first.isRebuild()) {
+                expect(RecoveryProperty.CHECK_PREDICTS_ENTRY, ENTRY.matcher(next.get()).find());
+            }
+        }
+        node.run("journal", "verify");
+        expect(
+                RecoveryProperty.CHECK_AND_VERIFY_CHANGE_NOTHING,
+                node.start().tree().equals(first.tree()));
+    }
+
+    private void judgeRepair(Start first, HistoryLayout layout) throws IOException {
+        RecoveryAttempt node = attempt("repaired");
+        if (damage.isMixed()) { // its history may be that of a journal which does not count
+            node.run("journal", "repair");
+        } else {
+            Map<Long, TreeImage> before = node.pastTrees(layout.samples());
+            node.run("journal", "repair");
+            judgeHistory(before, node.pastTrees(layout.samples()), first, layout);
+        }
+        Start repaired = judged(node.start());
+        if (first.hasRejoined()) {
+            expect(RecoveryProperty.REPAIR_KEEPS_THE_TREE, !repaired.isRefused());
+        } else if (!first.isRefused()) {
+            expect(RecoveryProperty.REPAIR_KEEPS_THE_TREE, repaired.tree().equals(first.tree()));
+        } else if (first.text().contains("journal repair")) {
+            expect(RecoveryProperty.ADVISED_REPAIR_HELPS, !repaired.isRefused());
+        }
+    }
+
+    /** The damaged entries are known only by their segments. */
+    private void judgeHistory(
+            Map<Long, TreeImage> before,
+            Map<Long, TreeImage> after,
+            Start first,
+            HistoryLayout layout) {
+        LongSummaryStatistics ends = layout.endsOfHarmed(damage);
+        List<Long> earlier =
+                layout.samples().stream()
+                        .takeWhile(index -> index <= ends.getMin() && isRight(before, index))
+                        .toList();
+        if (!earlier.isEmpty()) {
+            expect(
+                    RecoveryProperty.REPAIR_KEEPS_EARLIER_HISTORY,
+                    earlier.stream().allMatch(index -> isRight(after, index)));
+        }
+        Long checkpoint = layout.checkpoints().higher(ends.getMax());
+        if (checkpoint != null
+                && ends.getCount() > 0
+                && isNewest(first)
+                && damage.isWithin(Target.SEGMENT, Target.WRITTEN, Target.REACHED)) {
+            expect(
+                    RecoveryProperty.REPAIR_KEEPS_LATER_HISTORY,
+                    layout.samples().stream()
+                            .filter(index -> index >= checkpoint)
+                            .allMatch(
+                                    index ->
+                                            after.containsKey(index)
+                                                    && after.get(index)
+                                                            .standsFor(life.treeAt(index))));
+        }
+    }
+}

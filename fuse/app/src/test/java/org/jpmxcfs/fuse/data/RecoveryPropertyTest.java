@@ -1,0 +1,103 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.util.FileTree;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+
+/**
+ * Random lives of a node, random damage, and what a start and the commands make of it.
+ *
+ * <p>{@code -Drecovery.seeds=N} sets the number of seeds, and {@code -Drecovery.first=N} the first.
+ * The report has the transcripts of the first failures of each property, as many as {@code
+ * -Drecovery.transcripts=N} says.
+ */
+@Tag("slow")
+class RecoveryPropertyTest {
+    private static final int SEED_COUNT = Integer.getInteger("recovery.seeds", 60);
+    private static final int TRANSCRIPTS_MAX = Integer.getInteger("recovery.transcripts", 3);
+
+    @TempDir(factory = InMemory.class)
+    Path temp;
+
+    /** A seed syncs some hundred times. A small file system would count as a full disk. */
+    static final class InMemory implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+                throws IOException {
+            Path memory = Path.of("/dev/shm");
+            return memory.toFile().getUsableSpace() > (2L << 30)
+                    ? Files.createTempDirectory(memory, "recovery")
+                    : Files.createTempDirectory("recovery");
+        }
+    }
+
+    private record Failure(long seed, String transcript) {}
+
+    @Test
+    void shouldRecoverFromAnyDamageAndSayWhatIsLost() throws IOException {
+        // given
+        long first = Long.getLong("recovery.first", TestSeed.get() % 1_000_000);
+        NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
+        Map<RecoveryProperty, Integer> judgedCounts = new EnumMap<>(RecoveryProperty.class);
+        Map<RecoveryProperty, List<Failure>> failures = new EnumMap<>(RecoveryProperty.class);
+
+        // when
+        for (long seed = first; seed < first + SEED_COUNT; seed++) {
+            Path directory = temp.resolve(Long.toString(seed));
+            RecoveryCase one = new RecoveryCase(seed, directory, origins);
+            for (Map.Entry<RecoveryProperty, Boolean> result : one.run().entrySet()) {
+                judgedCounts.merge(result.getKey(), 1, Integer::sum);
+                if (!result.getValue()) {
+                    failures.computeIfAbsent(result.getKey(), property -> new ArrayList<>())
+                            .add(new Failure(seed, one.transcript()));
+                }
+            }
+            FileTree.delete(directory);
+        }
+
+        // then
+        System.out.println("seeds to which each property applied: " + judgedCounts);
+        assertFalse(judgedCounts.isEmpty());
+        assertTrue(failures.isEmpty(), () -> report(failures, judgedCounts));
+    }
+
+    private static String report(
+            Map<RecoveryProperty, List<Failure>> failures,
+            Map<RecoveryProperty, Integer> judgedCounts) {
+        StringBuilder summary =
+                new StringBuilder("repeat a seed with -Drecovery.seeds=1 -Drecovery.first=SEED\n");
+        StringBuilder details = new StringBuilder();
+        failures.forEach(
+                (property, failed) -> {
+                    summary.append(
+                            "%s fails for %d of %d seeds: %s%n"
+                                    .formatted(
+                                            property,
+                                            failed.size(),
+                                            judgedCounts.get(property),
+                                            failed.stream().map(Failure::seed).toList()));
+                    for (Failure one : failed.stream().limit(TRANSCRIPTS_MAX).toList()) {
+                        details.append(
+                                "%n=== %s, seed %d%n%s"
+                                        .formatted(
+                                                property, one.seed(), one.transcript().indent(2)));
+                    }
+                });
+        return summary.append(details).toString();
+    }
+}

@@ -1,0 +1,52 @@
+package org.jpmxcfs.fuse.data;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Tree;
+
+/** The contents of a tree by path. The path of a directory ends with a slash. */
+record TreeImage(Map<String, String> contents) {
+    static final TreeImage EMPTY = new TreeImage(Map.of());
+
+    static TreeImage of(Tree tree) {
+        Map<String, String> contents = new TreeMap<>();
+        for (Attributes node : tree.entries()) {
+            String path = tree.pathOf(node.inode());
+            if (!node.isDirectory()) {
+                contents.put(
+                        path,
+                        new String(
+                                tree.content(node.inode()).toBytes(), StandardCharsets.ISO_8859_1));
+            } else if (node.inode() != tree.root().inode()) {
+                contents.put(path + "/", "");
+            }
+        }
+        return new TreeImage(contents);
+    }
+
+    List<String> files() {
+        return contents.keySet().stream().filter(path -> !path.endsWith("/")).toList();
+    }
+
+    /** Whether it differs from a tree only by the placeholders of removed contents. */
+    boolean standsFor(TreeImage whole) {
+        return contents.keySet().equals(whole.contents.keySet())
+                && files().stream()
+                        .allMatch(path -> standsFor(contents.get(path), whole.contents.get(path)));
+    }
+
+    private static boolean standsFor(String content, String whole) {
+        byte placeholder = RemovedContent.ofSize(1)[0];
+        return content.length() == whole.length()
+                && IntStream.range(0, whole.length())
+                        .allMatch(
+                                i ->
+                                        content.charAt(i) == whole.charAt(i)
+                                                || content.charAt(i) == placeholder);
+    }
+}
