@@ -1,0 +1,433 @@
+package org.jpmxcfs.materializer.history;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jpmxcfs.log.EntryRange;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.StoreException;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.LockTable;
+import org.jpmxcfs.materializer.tree.OpenTransfer;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.TreeLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes substitutes for the unreadable entries of a journal. It changes no file.
+ *
+ * <p>A <em>bridge</em> replaces a range by as many entries: padding, then a transfer from the tree
+ * before the range to the tree after it. That tree is inferred from the <em>anchor</em>, the next
+ * checkpoint or else the database. A content of which there is no evidence becomes a
+ * <em>placeholder</em>, as after a redaction.
+ *
+ * <p>For example, entries 100 to 199 are unreadable, and have saved {@code a} and {@code b}. Entry
+ * 250 replaces {@code b} again. The bridge is 94 entries of padding and a transfer of six: begin,
+ * the root, {@code a} with the database's content, {@code b} with a placeholder, the dropped
+ * inodes, commit. If only 100 to 102 were unreadable, the bridge would take some readable entries,
+ * too.
+ *
+ * <p>The digest of a later transfer covers all contents. If a placeholder is among them, a bridge
+ * of one entry removes that digest.
+ */
+public final class BridgePlanner {
+    private static final Logger LOG = LoggerFactory.getLogger(BridgePlanner.class);
+
+    /** The most readable entries that all bridges together replace. */
+    private static final int READABLE_ENTRIES_MAX = 128 << 10;
+
+    /** Makes the rolling checksum unknown. Outside a transfer it has no other effect. */
+    private static final Transfer COMMIT =
+            new Transfer.Committed(RemovedContent.ofSize(Limits.CHECKSUM_BYTES));
+
+    /** Bytes of a file that no entry changes after the bridge which begins at an index. */
+    private record LastingBytes(long bridgeIndex, BitSet offsets) {}
+
+    private final EntrySource entries;
+    private final UUID journalId;
+    private final List<EntryRange> unreadable;
+    private final Tree database;
+    private final long databaseMillis; // when it was last written
+    private final ProgressListener progress;
+
+    private final Map<Long, LastingBytes> lastingBytes = new HashMap<>(); // by inode
+    private long readCount;
+
+    private BridgePlanner(
+            EntrySource entries,
+            UUID journalId,
+            List<EntryRange> unreadable,
+            Tree database,
+            long databaseMillis,
+            ProgressListener progress) {
+        this.entries = entries;
+        this.journalId = journalId;
+        this.unreadable = unreadable;
+        this.database = database;
+        this.databaseMillis = databaseMillis;
+        this.progress = progress;
+    }
+
+    /**
+     * Plans bridges with which a replay gives exactly the tree of the database. A database whose
+     * position lies inside a bridge cannot be continued by the bridged journal.
+     *
+     * @param database intact, closed, and of this journal
+     * @param unreadable sorted and disjoint, none after the position of the database
+     * @return sorted and disjoint bridges that cover all ranges; empty if there is no room for
+     *     them, the base is unusable, or they would replace too many readable entries
+     */
+    public static Optional<List<Bridge>> plan(
+            EntrySource entries,
+            UUID journalId,
+            Path baseFile,
+            Path indexDirectory,
+            Path database,
+            List<EntryRange> unreadable,
+            ProgressListener progress)
+            throws IOException {
+        if (unreadable.isEmpty()) {
+            return Optional.of(List.of());
+        }
+        // A frozen reader creates no file, but would miss the commits in a write-ahead log.
+        boolean hasLog = Files.exists(Path.of(database + "-wal"));
+        try (DatabaseReader reader =
+                hasLog ? DatabaseReader.open(database) : DatabaseReader.openFrozen(database)) {
+            TreeLoader loader = new TreeLoader();
+            reader.load(loader);
+            Tree tree = loader.load(reader, new LockTable(() -> 0), 0);
+            long millis = Files.getLastModifiedTime(database).toMillis();
+            BridgePlanner planner =
+                    new BridgePlanner(entries, journalId, unreadable, tree, millis, progress);
+            Optional<List<Bridge>> bridges = planner.planFrom(baseFile, indexDirectory);
+            // Checkpoints from an overlaid copy may be of other entries with the same indexes.
+            return bridges.isEmpty()
+                            && !HistoryIndex.files(indexDirectory, HistoryIndex.STATE).isEmpty()
+                    ? planner.planFrom(baseFile, null)
+                    : bridges;
+        }
+    }
+
+    /** The first round may show that bytes of a placeholder last; the second one fills them in. */
+    private Optional<List<Bridge>> planFrom(Path baseFile, Path indexDirectory) throws IOException {
+        lastingBytes.clear();
+        for (int round = 0; round < 2; round++) {
+            BridgedEntries bridged = new BridgedEntries(entries, unreadable.get(0).first());
+            try (Timeline timeline = Timeline.open(bridged, journalId, baseFile, indexDirectory)) {
+                Optional<Tree> replayed = replay(timeline, bridged, indexDirectory);
+                if (replayed.isEmpty()) {
+                    break;
+                }
+                if (compareContents(replayed.get(), bridged.bridges())) {
+                    return Optional.of(bridged.bridges());
+                }
+            } catch (StoreException | UserException | UncheckedIOException unusable) {
+                LOG.debug("the journal cannot be replayed from {}", baseFile, unusable);
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Adds each bridge when the replay gets to it. Empty unless it ends with the database's rows.
+     */
+    private Optional<Tree> replay(Timeline timeline, BridgedEntries bridged, Path indexDirectory)
+            throws IOException {
+        long base = timeline.baseIndex();
+        long end = database.appliedIndex();
+        for (EntryRange range : unreadable) {
+            if (range.last() <= base) {
+                bridged.add(bridge(range.first(), range.last(), List.of(COMMIT)));
+            }
+        }
+        long start = Math.max(base, rangeAfter(base).map(range -> range.first() - 1).orElse(end));
+        long allowance = READABLE_ENTRIES_MAX;
+        try (Replayer replayer = timeline.at(start, (done, all) -> countEntry())) {
+            Tree tree = replayer.tree();
+            for (EntryRange range : unreadable) {
+                if (range.last() > tree.appliedIndex()) {
+                    replayTo(range.first() - 1, replayer, bridged);
+                    Optional<Tree> after = treeAfter(range, tree, allowance, indexDirectory);
+                    if (after.isEmpty()) {
+                        return Optional.empty();
+                    }
+                    long last = after.get().appliedIndex();
+                    allowance -= readableCount(range.first(), last);
+                    bridged.add(
+                            bridge(range.first(), last, transfer(range, tree, after.get(), true)));
+                    replayTo(last, replayer, bridged);
+                }
+            }
+            replayTo(end, replayer, bridged);
+            return BridgeSearch.haveSameRows(tree, database) ? Optional.of(tree) : Optional.empty();
+        }
+    }
+
+    private void replayTo(long index, Replayer replayer, BridgedEntries bridged)
+            throws IOException {
+        while (replayer.tree().appliedIndex() < index) {
+            Entry entry = replayer.next(index);
+            if (entry.mutation() instanceof Transfer.Committed commit
+                    && hasWrongDigest(commit, replayer.tree())) {
+                entry = RemovedContent.removeFrom(entry);
+                bridged.add(new Bridge(entry.index(), entry.index(), List.of(entry), false));
+            }
+            replayer.apply(entry);
+            countEntry();
+        }
+    }
+
+    /** Tries a commit on a copy of the tree, because a refusal discards the open transfer. */
+    private static boolean hasWrongDigest(Transfer.Committed commit, Tree tree) {
+        OpenTransfer open = tree.openTransfer();
+        if (open == null || commit.equals(COMMIT)) {
+            return false;
+        }
+        TreeLoader loader =
+                new TreeLoader().root(tree.version(), tree.root().writer(), tree.root().mtime());
+        tree.entries().forEach(loader::row);
+        Tree copy = loader.load(inode -> tree.content(inode).toBytes(), new LockTable(() -> 0), 0);
+        List<Transfer> parts = new ArrayList<>(List.of(open.begun()));
+        parts.addAll(open.rows().values());
+        parts.addAll(
+                Transfer.Dropped.of(open.dropped().stream().mapToLong(Long::longValue).toArray()));
+        parts.forEach(part -> copy.apply(new Entry(copy.appliedIndex() + 1, 0, 0, 0, 0, part)));
+        return !copy.apply(new Entry(copy.appliedIndex() + 1, 0, 0, 0, 0, commit)).isDone();
+    }
+
+    /** Whether all contents are those of the database. Notes the bytes that differ. */
+    private boolean compareContents(Tree replayed, List<Bridge> bridges) {
+        Map<Long, Long> bridgeByInode = new HashMap<>();
+        long lastBridge = 0;
+        for (Bridge bridge : bridges) {
+            lastBridge = bridge.isLoss() ? bridge.firstIndex() : lastBridge;
+            for (Entry entry : bridge.ending()) {
+                if (entry.mutation() instanceof Transfer.Row row) {
+                    bridgeByInode.put(row.inode(), bridge.firstIndex());
+                }
+            }
+        }
+        lastingBytes.clear();
+        List<Attributes> files =
+                database.entries().stream()
+                        .filter(row -> !row.isDirectory())
+                        .sorted(Comparator.comparingLong(Attributes::version)) // as in the journal
+                        .toList();
+        for (Attributes file : files) {
+            byte[] expected = database.contentOnce(file.inode()).toBytes();
+            byte[] actual = replayed.contentOnce(file.inode()).toBytes();
+            if (!Arrays.equals(expected, actual)) {
+                BitSet offsets = new BitSet();
+                for (int i = 0; i < expected.length; i++) {
+                    offsets.set(i, expected[i] != actual[i]);
+                }
+                // No bridge has a row that was edited with SQL and has kept its attributes.
+                long bridge = bridgeByInode.getOrDefault(file.inode(), lastBridge);
+                lastingBytes.put(file.inode(), new LastingBytes(bridge, offsets));
+            }
+            countEntry();
+        }
+        return lastingBytes.isEmpty();
+    }
+
+    /** Entries are read several times, so the total is an estimate that the count never reaches. */
+    private void countEntry() {
+        readCount++;
+        progress.advance(
+                readCount,
+                Math.max(readCount + 1, database.appliedIndex() - unreadable.get(0).first()));
+    }
+
+    // --- where a bridge ends ---
+
+    /** Searches up to one anchor after the other, and beyond further ranges if it must. */
+    private Optional<Tree> treeAfter(
+            EntryRange range, Tree before, long allowance, Path indexDirectory) throws IOException {
+        long first = range.last();
+        while (first <= database.appliedIndex()
+                && readableCount(range.first(), first) <= allowance) {
+            Tree anchor = anchorFrom(first, indexDirectory);
+            Optional<EntryRange> next = rangeAfter(first);
+            long beforeNext = next.map(other -> other.first() - 1).orElse(Long.MAX_VALUE);
+            long lastReadable = Math.min(anchor.appliedIndex(), beforeNext);
+            long last =
+                    Math.min(lastReadable, first + allowance - readableCount(range.first(), first));
+            Optional<Tree> found =
+                    new BridgeSearch(
+                                    entries,
+                                    before,
+                                    anchor,
+                                    lastReadable,
+                                    after -> transfer(range, before, after, false).size(),
+                                    this::countEntry)
+                            .find(first, last);
+            if (found.isPresent()) {
+                return found;
+            }
+            first = lastReadable == beforeNext ? next.orElseThrow().last() : lastReadable + 1;
+        }
+        return Optional.empty();
+    }
+
+    /** The first known tree as of an entry or a later one. Only its rows may be used. */
+    private Tree anchorFrom(long index, Path indexDirectory) {
+        for (Path file : HistoryIndex.files(indexDirectory, HistoryIndex.STATE)) {
+            long last = HistoryIndex.lastIndexOf(file);
+            try {
+                StateFile state =
+                        last >= index && last < database.appliedIndex()
+                                ? StateFile.open(file, journalId)
+                                : null;
+                if (state != null && state.index() == last) {
+                    TreeLoader loader = new TreeLoader();
+                    state.load(loader);
+                    return loader.load(state::zeros, new LockTable(() -> 0), 0);
+                }
+            } catch (IOException | BufferUnderflowException damaged) {
+                LOG.debug("{} cannot be read", file, damaged);
+            }
+        }
+        return database;
+    }
+
+    private Optional<EntryRange> rangeAfter(long index) {
+        return unreadable.stream().filter(range -> range.last() > index).findFirst();
+    }
+
+    private long readableCount(long first, long last) {
+        long count = last - first + 1;
+        for (EntryRange range : unreadable) {
+            count -= Math.max(0, Math.min(last, range.last()) - Math.max(first, range.first()) + 1);
+        }
+        return count;
+    }
+
+    // --- what a bridge consists of ---
+
+    /** The parts that turn one tree into the other; only a commit if nothing is to be done. */
+    private List<Transfer> transfer(
+            EntryRange range, Tree before, Tree after, boolean hasContents) {
+        List<Transfer> parts = new ArrayList<>();
+        for (Attributes row : after.entries()) {
+            Optional<BitSet> lasting =
+                    Optional.ofNullable(lastingBytes.get(row.inode()))
+                            .filter(bytes -> bytes.bridgeIndex() == range.first())
+                            .map(LastingBytes::offsets);
+            if (!row.equals(before.get(row.inode())) || lasting.isPresent()) {
+                parts.add(
+                        part(
+                                row,
+                                hasContents && !row.isDirectory()
+                                        ? content(row, before, lasting)
+                                        : new byte[0]));
+            }
+        }
+        parts.addAll(
+                Transfer.Dropped.of(
+                        before.entries().stream()
+                                .mapToLong(Attributes::inode)
+                                .filter(inode -> after.get(inode) == null)
+                                .toArray()));
+        if (!parts.isEmpty()
+                || !after.root().equals(before.root())
+                || before.openTransfer() != null) {
+            parts.add(
+                    0,
+                    new Transfer.Begun(
+                            Transfer.Source.DATABASE, 0, after.version(), Bridge.REASON));
+            parts.add(1, part(after.root(), new byte[0]));
+        }
+        parts.add(COMMIT);
+        return parts;
+    }
+
+    private byte[] content(Attributes file, Tree before, Optional<BitSet> lasting) {
+        long inode = file.inode();
+        if (file.equals(database.get(inode))) {
+            return database.contentOnce(inode).toBytes();
+        }
+        boolean isUnchanged = file.equals(before.get(inode));
+        byte[] content =
+                isUnchanged
+                        ? before.contentOnce(inode).toBytes()
+                        : RemovedContent.ofSize(file.size());
+        if (lasting.isPresent()) {
+            byte[] later = database.contentOnce(inode).toBytes();
+            lasting.get().get(0, content.length).stream().forEach(i -> content[i] = later[i]);
+        }
+        return content;
+    }
+
+    private static Transfer.Row part(Attributes row, byte[] data) {
+        return new Transfer.Row(
+                row.inode(),
+                row.parent(),
+                row.version(),
+                row.writer(),
+                row.mtime(),
+                row.isDirectory(),
+                row.name(),
+                data);
+    }
+
+    /** Dates the parts by the end of the gap, so that a time within it finds the tree before it. */
+    private Bridge bridge(long first, long last, List<Transfer> parts) throws JournalException {
+        Optional<Entry> previous = readable(first - 1);
+        long laterIndex = last;
+        while (readableCount(laterIndex, laterIndex) == 0) {
+            laterIndex = rangeAfter(laterIndex - 1).orElseThrow().last() + 1;
+        }
+        Optional<Entry> later = readable(laterIndex);
+        long lastWriteMillis = Math.min(database.root().mtime() * 1_000, databaseMillis);
+        long millis =
+                later.map(Entry::timeMillis)
+                        .orElse(
+                                Math.max(
+                                        lastWriteMillis,
+                                        previous.map(Entry::timeMillis).orElse(0L)));
+        long term =
+                later.filter(
+                                entry ->
+                                        entry.index() == last
+                                                || !(entry.mutation()
+                                                        instanceof Mutation.TermOpened))
+                        .or(() -> previous)
+                        .map(Entry::term)
+                        .orElse(0L);
+        List<Entry> ending = new ArrayList<>();
+        long index = last - parts.size();
+        for (Transfer part : parts) {
+            ending.add(new Entry(++index, term, 0, 0, millis, part));
+        }
+        return new Bridge(first, last, ending, true);
+    }
+
+    private Optional<Entry> readable(long index) throws JournalException {
+        boolean isReadable =
+                index >= entries.firstIndex()
+                        && index <= database.appliedIndex()
+                        && readableCount(index, index) == 1;
+        return isReadable ? Optional.of(entries.entry(index, null)) : Optional.empty();
+    }
+}

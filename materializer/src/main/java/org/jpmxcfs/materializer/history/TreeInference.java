@@ -1,0 +1,485 @@
+package org.jpmxcfs.materializer.history;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.Outcome;
+import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.NodeType;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.GuestPath;
+
+/**
+ * Infers the rows of the tree after a gap, from the entries that follow it.
+ *
+ * <p>Two trees are known: the one <em>before</em> the gap, and a later one, the <em>anchor</em>. A
+ * <em>step</em> is an entry that increments the tree's version. A node is <em>old</em> if it
+ * existed at the end of the gap; its inode is then at most the version at that point.
+ *
+ * <p>For example, the anchor has version 50, and the entries create {@code a.tmp}, write it, rename
+ * it to {@code a}, and delete {@code b}. These are four steps, so the gap ended with version 46.
+ * The anchor's rows up to that version are exact. {@code b} is old, and so is {@code a} if the tree
+ * before the gap has it. The attributes of both are guessed.
+ *
+ * <p>The journal does not say which entries were refused, and few are. So the result is only a
+ * candidate, which a replay must confirm.
+ */
+final class TreeInference {
+    /** The version of a row whose attributes are guessed. */
+    private static final long GUESSED_VERSION = 0;
+
+    /** A shorter placeholder would not be recognised beside other text. */
+    private static final int PLACEHOLDER_BYTES_MIN = 2;
+
+    private static final int RECENT_REQUESTS_MAX = 4096;
+
+    /** What the entries do to one node. */
+    private static final class Usage {
+        private String path; // after the entries; null if it is removed, or known by inode only
+        private long lastStep; // counted from 1; 0 if there is none
+        private int writer; // after that step, as the mtime
+        private long mtime;
+        private OptionalInt holder = OptionalInt.empty(); // the first node that set its mtime
+        private OptionalLong successor = OptionalLong.empty(); // inode from a transfer, at its path
+        private int sizeMin = PLACEHOLDER_BYTES_MIN;
+        private boolean isTruncated;
+    }
+
+    private record Request(int origin, long id) {}
+
+    private final Tree before;
+    private final Tree anchor;
+    private final Map<String, Optional<Usage>> byPath = new HashMap<>(); // empty: known as absent
+    private final NavigableMap<Long, Usage> byInode = new TreeMap<>();
+    private final Map<String, Usage> oldByPath = new TreeMap<>(); // directories before children
+    private final Set<String> directories = new HashSet<>();
+    private final Set<Long> seenGuests = new HashSet<>();
+    private final Set<Request> recentRequests = new LinkedHashSet<>();
+    private final List<Transfer> openTransfer = new ArrayList<>();
+    private final Set<Long> transferredInodes = new HashSet<>();
+    private final Set<Long> droppedInodes = new LinkedHashSet<>();
+
+    private final long gapEnd;
+    private final BitSet steps = new BitSet(); // by their distance from the end of the gap
+    private long stepCount;
+    private long countableSteps = Long.MAX_VALUE; // those before a transfer or another gap
+    private Entry previousStep;
+    private OptionalLong versionByWrite = OptionalLong.empty();
+
+    TreeInference(Tree before, long gapEnd, Tree anchor) {
+        this.gapEnd = gapEnd;
+        this.before = before;
+        this.anchor = anchor;
+    }
+
+    // --- what the entries show ---
+
+    /** Takes the next entry after the gap. */
+    void add(Entry entry) {
+        Mutation mutation = entry.mutation();
+        if (mutation instanceof Transfer part) {
+            addPart(part);
+            return;
+        }
+        openTransfer.clear();
+        Location at = mutation instanceof Mutation.Rename rename ? rename.from() : mutation.at();
+        if (at != null && !isRepeated(entry)) {
+            Optional<Usage> changed =
+                    at.path().isEmpty() ? changeInode(at.base(), entry) : change(at, mutation);
+            changed.ifPresent(node -> addStep(node, entry));
+        }
+    }
+
+    /** Notes that another gap lies between the entries and the anchor. */
+    void addGap() {
+        countableSteps = Math.min(countableSteps, stepCount);
+        for (Attributes row : before.entries()) {
+            String path = before.pathOf(row.inode());
+            if (anchor.get(row.inode()) == null && !byPath.containsKey(path)) {
+                GuestPath guest = GuestPath.parse(path);
+                Attributes later = anchor.find(path);
+                if (later != null && (guest == null || !seenGuests.contains(guest.id()))) {
+                    find(path);
+                }
+            }
+        }
+    }
+
+    private boolean isRepeated(Entry entry) {
+        if (recentRequests.size() > RECENT_REQUESTS_MAX) {
+            recentRequests.remove(recentRequests.iterator().next());
+        }
+        return entry.requestId() != 0
+                && (before.ledger().isDone(entry.origin(), entry.requestId())
+                        || !recentRequests.add(new Request(entry.origin(), entry.requestId())));
+    }
+
+    private Optional<Usage> changeInode(long inode, Entry entry) {
+        boolean writesNewFile =
+                previousStep != null
+                        && previousStep.mutation() instanceof Mutation.Create
+                        && entry.mutation() instanceof Mutation.Write
+                        && previousStep.origin() == entry.origin()
+                        && previousStep.by().pid() == entry.by().pid();
+        if (writesNewFile && versionByWrite.isEmpty() && isCountable()) {
+            versionByWrite = OptionalLong.of(inode - stepCount);
+        }
+        if (byInode.size() > Limits.TREE_NODES_MAX) {
+            byInode.pollLastEntry(); // old nodes have the lowest inodes
+        }
+        return Optional.of(byInode.computeIfAbsent(inode, unused -> new Usage()));
+    }
+
+    /** Returns the node that a mutation changes; empty if it must have been refused. */
+    private Optional<Usage> change(Location at, Mutation mutation) {
+        String path = pathOf(at);
+        Attributes lasting = anchor.find(path);
+        if (lasting != null && lasting.equals(before.get(lasting.inode()))) {
+            return Optional.empty();
+        }
+        if (mutation instanceof Mutation.Create || mutation instanceof Mutation.MakeDirectory) {
+            boolean exists = byPath.getOrDefault(path, Optional.empty()).isPresent();
+            return exists ? Optional.empty() : Optional.of(place(new Usage(), path));
+        }
+        Optional<Usage> node = find(path);
+        if (node.isPresent() && mutation instanceof Mutation.Rename rename) {
+            remove(path);
+            replace(pathOf(rename.to()), node.get());
+        } else if (mutation instanceof Mutation.Delete || mutation instanceof Mutation.Unlock) {
+            remove(path);
+        }
+        return node;
+    }
+
+    private void addStep(Usage node, Entry entry) {
+        long size = 0;
+        if (entry.mutation() instanceof Mutation.Write write) {
+            size = write.offset();
+        } else if (entry.mutation() instanceof Mutation.Truncate truncate) {
+            size = truncate.size();
+        }
+        if (size > Limits.FILE_BYTES_MAX) {
+            return;
+        }
+        node.sizeMin = Math.max(node.sizeMin, (int) size);
+        node.isTruncated |= entry.mutation() instanceof Mutation.Truncate;
+        node.writer = entry.origin();
+        node.mtime = entry.timeSeconds();
+        if (entry.mutation() instanceof Mutation.SetMtime set) {
+            node.mtime = set.mtime();
+            node.holder = OptionalInt.of(node.holder.orElse(entry.origin()));
+        }
+        node.lastStep = ++stepCount;
+        steps.set((int) (entry.index() - gapEnd));
+        previousStep = entry;
+    }
+
+    private void addPart(Transfer part) {
+        if (part instanceof Transfer.Begun) {
+            openTransfer.clear();
+        }
+        openTransfer.add(part);
+        if (!(part instanceof Transfer.Committed)) {
+            return;
+        }
+        countableSteps = Math.min(countableSteps, stepCount);
+        for (Transfer committed : openTransfer) {
+            if (committed instanceof Transfer.Dropped dropped) {
+                LongStream.of(dropped.inodes()).forEach(droppedInodes::add);
+            } else if (committed instanceof Transfer.Row row && row.inode() != 0) {
+                transferredInodes.add(row.inode());
+                replace(pathOf(new Location(row.parent(), row.name())), new Usage())
+                        .ifPresent(replaced -> replaced.successor = OptionalLong.of(row.inode()));
+            }
+        }
+        openTransfer.clear();
+    }
+
+    /** Only empty directories are renamed, so either tree has the right path of a parent. */
+    private String pathOf(Location at) {
+        String path =
+                Optional.ofNullable(anchor.pathOf(at))
+                        .or(() -> Optional.ofNullable(before.pathOf(at)))
+                        .orElseGet(() -> "\0" + at.base() + "/" + at.path());
+        directories.add(parentOf(path));
+        return path;
+    }
+
+    /** The node at a path. If no entry has named the path yet, the node is old. */
+    private Optional<Usage> find(String path) {
+        if (!byPath.containsKey(path)) {
+            oldByPath.put(path, place(new Usage(), path));
+        }
+        return byPath.get(path);
+    }
+
+    /** Puts a node in the place of another one, which it returns if there is evidence of it. */
+    private Optional<Usage> replace(String path, Usage node) {
+        GuestPath guest = GuestPath.parse(path);
+        boolean existed =
+                guest == null
+                        ? before.find(path) != null
+                        : before.guests().get(guest.id()) != null // on any node
+                                && !seenGuests.contains(guest.id());
+        Optional<Usage> replaced =
+                existed ? find(path) : byPath.getOrDefault(path, Optional.empty());
+        remove(path);
+        place(node, path);
+        return replaced;
+    }
+
+    private Usage place(Usage node, String path) {
+        Optional.ofNullable(GuestPath.parse(path)).ifPresent(guest -> seenGuests.add(guest.id()));
+        node.path = path;
+        byPath.put(path, Optional.of(node));
+        return node;
+    }
+
+    private void remove(String path) {
+        byPath.getOrDefault(path, Optional.empty()).ifPresent(node -> node.path = null);
+        byPath.put(path, Optional.empty());
+    }
+
+    private boolean isCountable() {
+        return countableSteps == Long.MAX_VALUE;
+    }
+
+    // --- the tree at the end of the gap ---
+
+    /**
+     * The versions that the tree may have had. Each is a later version less the steps up to it: the
+     * inode of the first new file, the first row that lasts until the anchor, the anchor's root.
+     */
+    Set<Long> versions() {
+        Set<Long> versions = new LinkedHashSet<>();
+        versionByWrite.ifPresent(versions::add);
+        byPath.values().stream()
+                .flatMap(Optional::stream)
+                .filter(node -> node.lastStep > 0 && node.lastStep <= countableSteps)
+                .filter(this::lastsUntilAnchor)
+                .min(Comparator.comparingLong(node -> node.lastStep))
+                .ifPresent(node -> versions.add(anchor.find(node.path).version() - node.lastStep));
+        if (isCountable()) {
+            versions.add(anchor.version() - stepCount);
+        }
+        versions.removeIf(version -> version < 1);
+        return versions;
+    }
+
+    private boolean lastsUntilAnchor(Usage node) {
+        Attributes row = anchor.find(node.path);
+        return row != null
+                && row.mtime() == node.mtime
+                && row.writer() == node.writer
+                && byInode.getOrDefault(row.inode(), node).lastStep <= node.lastStep;
+    }
+
+    /** The rows of the tree if it had this version, without the root. */
+    List<Attributes> rowsAt(long version) {
+        return new Candidate(version).build();
+    }
+
+    /**
+     * Whether a replay has missed a step for lack of the right row. The anchor's version would show
+     * that, unless a transfer or another gap lies in between.
+     */
+    boolean isMissedStep(Entry entry, Outcome outcome) {
+        return !isCountable()
+                && (outcome.refusal() == Refusal.NOT_FOUND
+                        || outcome.refusal() == Refusal.FORBIDDEN)
+                && steps.get((int) (entry.index() - gapEnd));
+    }
+
+    private final class Candidate {
+        private final long version;
+        private final Map<Long, Attributes> rows = new HashMap<>();
+        private final Map<String, Long> inodes = new HashMap<>(Map.of("", 0L));
+
+        /** Old nodes that entries address by inode, and that neither tree has. */
+        private final Map<Long, Usage> nameless;
+
+        private long spareInode; // the last one that was considered
+
+        Candidate(long version) {
+            this.version = version;
+            nameless = new TreeMap<>(byInode.headMap(version, true));
+            nameless.keySet().removeIf(inode -> !isUnused(inode));
+        }
+
+        List<Attributes> build() {
+            Set<Long> traced = new HashSet<>();
+            oldByPath
+                    .values()
+                    .forEach(node -> survivor(node).ifPresent(row -> traced.add(row.inode())));
+            for (Attributes row : anchor.entries()) {
+                if (isOld(row) && (row.version() <= version || !traced.contains(row.inode()))) {
+                    put(anchor.pathOf(row.inode()), row.version() <= version ? row : guess(row));
+                }
+            }
+            for (Attributes row : before.entries()) {
+                String path = before.pathOf(row.inode());
+                boolean isUsed =
+                        droppedInodes.contains(row.inode()) || byInode.containsKey(row.inode());
+                if (isUsed && anchor.get(row.inode()) == null && !oldByPath.containsKey(path)) {
+                    put(path, guess(row));
+                }
+            }
+            oldByPath.forEach(this::addOld);
+            return List.copyOf(rows.values());
+        }
+
+        private boolean isOld(Attributes row) {
+            return row.inode() <= version && !transferredInodes.contains(row.inode());
+        }
+
+        private Optional<Attributes> survivor(Usage node) {
+            return Optional.ofNullable(node.path).map(anchor::find).filter(this::isOld);
+        }
+
+        private void put(String path, Attributes row) {
+            if (!rows.containsKey(row.inode()) && inodes.putIfAbsent(path, row.inode()) == null) {
+                rows.put(row.inode(), row);
+            }
+        }
+
+        private void addOld(String path, Usage node) {
+            Long parent = inodes.get(parentOf(path));
+            if (parent == null || inodes.containsKey(path)) {
+                return;
+            }
+            Optional<Attributes> known =
+                    survivor(node).or(() -> Optional.ofNullable(before.find(path)));
+            boolean isDirectory =
+                    known.map(Attributes::isDirectory)
+                            .orElse(directories.contains(path) || isLock(path));
+            String name = path.substring(path.lastIndexOf('/') + 1);
+            NodeType type = isDirectory ? NodeType.DIRECTORY : NodeType.FILE;
+            survivor(node)
+                    .map(Attributes::inode)
+                    .or(() -> inodeOfRemoved(path, node))
+                    .ifPresent(inode -> put(path, guess(inode, parent, name, type, node)));
+        }
+
+        /** An inode under which the entries find an old node that the anchor lacks. */
+        private Optional<Long> inodeOfRemoved(String path, Usage node) {
+            Optional<Long> earlier =
+                    Optional.ofNullable(before.find(path))
+                            .map(Attributes::inode)
+                            .filter(inode -> inode <= version && !rows.containsKey(inode))
+                            .filter(
+                                    inode ->
+                                            anchor.get(inode) == null
+                                                    || transferredInodes.contains(inode));
+            if (node.successor.isPresent()) {
+                return earlier.filter(
+                                inode ->
+                                        droppedInodes.contains(inode)
+                                                || transferredInodes.contains(inode))
+                        .or(
+                                () ->
+                                        Optional.of(node.successor.getAsLong())
+                                                .filter(inode -> inode <= version))
+                        .or(() -> droppedInodes.stream().filter(this::isUnused).findFirst());
+            }
+            return earlier.filter(byInode::containsKey)
+                    .or(() -> isLock(path) ? takeRenewedLock(node) : Optional.empty())
+                    .or(() -> earlier)
+                    .or(this::takeSpareInode);
+        }
+
+        /** The lock that was renewed last before a removal. A wrong match changes no history. */
+        private Optional<Long> takeRenewedLock(Usage removed) {
+            Optional<Long> found =
+                    nameless.entrySet().stream()
+                            .filter(lock -> lock.getValue().holder.isPresent())
+                            .filter(lock -> lock.getValue().lastStep < removed.lastStep)
+                            .max(Comparator.comparingLong(lock -> lock.getValue().lastStep))
+                            .map(Map.Entry::getKey);
+            found.ifPresent(nameless::remove);
+            return found;
+        }
+
+        private Optional<Long> takeSpareInode() {
+            while (++spareInode <= version) {
+                if (isUnused(spareInode)
+                        && !byInode.containsKey(spareInode)
+                        && !droppedInodes.contains(spareInode)) {
+                    return Optional.of(spareInode);
+                }
+            }
+            return Optional.empty();
+        }
+
+        private boolean isUnused(long inode) {
+            return inode <= version
+                    && !rows.containsKey(inode)
+                    && anchor.get(inode) == null
+                    && before.get(inode) == null;
+        }
+
+        private Attributes guess(Attributes row) {
+            return guess(row.inode(), row.parent(), row.name(), row.type(), new Usage());
+        }
+
+        /** A row that the entries can change: a lock has its holder, a file all bytes that last. */
+        private Attributes guess(long inode, long parent, String name, NodeType type, Usage named) {
+            Usage opened = byInode.getOrDefault(inode, named);
+            Attributes earlier = before.get(inode);
+            Attributes later = anchor.get(inode);
+            int writer = later == null ? opened.holder.orElse(0) : later.writer();
+            if (type == NodeType.DIRECTORY) {
+                boolean isUsable =
+                        earlier != null
+                                && earlier.isDirectory()
+                                && earlier.parent() == parent
+                                && earlier.name().equals(name)
+                                && (earlier.writer() == writer || opened.holder.isEmpty());
+                return isUsable
+                        ? earlier
+                        : new Attributes(inode, parent, GUESSED_VERSION, writer, 0, type, name, 0);
+            }
+            int size = Math.max(named.sizeMin, opened.sizeMin);
+            if (later != null && !named.isTruncated && !opened.isTruncated) {
+                size = isCountable() ? later.size() : Math.max(size, later.size());
+            } else if (earlier != null) {
+                size = Math.max(size, earlier.size());
+            }
+            return new Attributes(
+                    inode,
+                    parent,
+                    GUESSED_VERSION,
+                    writer,
+                    before.root().mtime(),
+                    type,
+                    name,
+                    size);
+        }
+    }
+
+    private static boolean isLock(String path) {
+        return parentOf(path).equals(TreePaths.LOCKS);
+    }
+
+    private static String parentOf(String path) {
+        return path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    }
+}
