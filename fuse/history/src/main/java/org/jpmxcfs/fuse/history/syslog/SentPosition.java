@@ -1,33 +1,27 @@
 package org.jpmxcfs.fuse.history.syslog;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.service.Subscription.Position;
+import org.jpmxcfs.fuse.machine.SyslogPosition;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far changes were sent, in a file: a line with the journal's id and an index, then a line with
- * the numbers of held changes if there are any.
+ * How far changes were sent, in the file of {@link SyslogPosition}.
  *
  * <p>The index is written in place without a sync. That is exact after the death of the process,
  * and up to half a minute old after a power failure.
  */
 final class SentPosition {
     private static final Logger LOG = LoggerFactory.getLogger(SentPosition.class);
-    private static final Pattern FORMAT =
-            Pattern.compile("([0-9a-f-]{36}) +(\\d{1,18})\n(?:held((?: \\d{1,18})++)\n)?");
 
     private final Path file;
     private final UUID journal;
@@ -45,22 +39,17 @@ final class SentPosition {
     }
 
     private Position stored(ReadOnlyJournal entries, long startIndex) throws IOException {
-        Matcher text = FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        if (!text.matches()) {
+        Optional<SyslogPosition> stored = SyslogPosition.read(file);
+        if (stored.isEmpty()) {
             LOG.warn("{} is damaged: changes up to entry {} may be missing", file, startIndex);
             return Position.after(startIndex);
         }
-        if (!text.group(1).equals(journal.toString())) {
+        if (!stored.get().journal().equals(journal.toString())) {
             return Position.after(entries.firstIndex() - 1);
         }
         // An older state may have been put back.
-        long index = Math.min(Long.parseLong(text.group(2)), entries.lastIndex());
-        Stream<String> held =
-                text.group(3) == null
-                        ? Stream.empty()
-                        : Stream.of(text.group(3).strip().split(" ", -1));
-        return new Position(
-                index, held.map(Long::valueOf).filter(number -> number <= index).toList());
+        SyslogPosition sent = stored.get().upTo(entries.lastIndex());
+        return new Position(sent.index(), sent.held());
     }
 
     Position get() {
@@ -78,14 +67,6 @@ final class SentPosition {
     }
 
     private byte[] bytes(Position of) {
-        String held =
-                of.held().isEmpty()
-                        ? ""
-                        : of.held().stream()
-                                .map(String::valueOf)
-                                .collect(Collectors.joining(" ", "held ", "\n"));
-        return "%s %19d\n%s"
-                .formatted(journal, of.index(), held)
-                .getBytes(StandardCharsets.US_ASCII);
+        return new SyslogPosition(journal.toString(), of.index(), of.held()).toBytes();
     }
 }

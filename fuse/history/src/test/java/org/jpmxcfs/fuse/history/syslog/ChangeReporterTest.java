@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.Subscription;
+import org.jpmxcfs.fuse.machine.SyslogPosition;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -78,6 +79,22 @@ class ChangeReporterTest {
             awaitPaths(server, "without-server", "also-without");
             Until.holds("well", () -> reporter.status().trouble().isEmpty());
             Until.holds("all sent", () -> reporter.status().index() == node.lastIndex());
+        }
+    }
+
+    @Test
+    void shouldReportChangesThatReuseTheIndexesOfLostEntries() throws IOException {
+        long lost = node.lastIndex() + 10;
+        Files.write(
+                node.data().syslogPosition(),
+                new SyslogPosition(node.journal.id().toString(), lost, List.of(lost)).toBytes());
+
+        SyslogPosition.rewind(node.data().syslogPosition(), node.lastIndex());
+        node.makeDirectory("before-the-reporter");
+        start();
+
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "before-the-reporter");
         }
     }
 
