@@ -15,7 +15,7 @@ import org.jpmxcfs.log.model.Transfer;
  */
 public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolean isLoss) {
     /** Stored in journals, where it identifies the transfer of a bridge. */
-    static final String REASON = "the journal was damaged";
+    private static final String REASON = "the journal was damaged";
 
     private static final Mutation PADDING = new Mutation.VerificationAsked();
 
@@ -23,9 +23,15 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
         ending = List.copyOf(ending);
     }
 
+    /** The beginning of the transfer of a bridge, which leads to a version of the tree. */
+    static Transfer.Begun begun(long version, boolean lacksContents) {
+        String caveat = lacksContents ? "; files whose content was lost count as changed" : "";
+        return new Transfer.Begun(Transfer.Source.DATABASE, 0, version, REASON + caveat);
+    }
+
     /** Whether a transfer is that of a bridge. */
-    public static boolean isBegunBy(Transfer.Begun begun) {
-        return begun.source() == Transfer.Source.DATABASE && begun.reason().equals(REASON);
+    static boolean isBegunBy(Transfer.Begun begun) {
+        return begun.source() == Transfer.Source.DATABASE && begun.reason().startsWith(REASON);
     }
 
     /** The substitute for one of its entries. */

@@ -2,7 +2,6 @@ package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.BufferUnderflowException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,12 +118,20 @@ public final class BridgePlanner {
             long millis = Files.getLastModifiedTime(database).toMillis();
             BridgePlanner planner =
                     new BridgePlanner(entries, journalId, unreadable, tree, millis, progress);
-            Optional<List<Bridge>> bridges = planner.planFrom(baseFile, indexDirectory);
-            // Checkpoints from an overlaid copy may be of other entries with the same indexes.
-            return bridges.isEmpty()
-                            && !HistoryIndex.files(indexDirectory, HistoryIndex.STATE).isEmpty()
-                    ? planner.planFrom(baseFile, null)
-                    : bridges;
+            if (!HistoryIndex.files(indexDirectory, HistoryIndex.STATE).isEmpty()) {
+                try {
+                    return planner.planFrom(baseFile, indexDirectory);
+                } catch (IOException | RuntimeException e) {
+                    // An index from an overlaid copy may be that of other entries.
+                    LOG.debug("{} does not lead to {}", indexDirectory, database, e);
+                }
+            }
+            try {
+                return planner.planFrom(baseFile, null);
+            } catch (StoreException | UserException | UncheckedIOException e) {
+                LOG.debug("{} does not lead to {}", baseFile, database, e);
+                return Optional.empty();
+            }
         }
     }
 
@@ -134,26 +141,24 @@ public final class BridgePlanner {
         for (int round = 0; round < 2; round++) {
             BridgedEntries bridged = new BridgedEntries(entries, unreadable.get(0).first());
             try (Timeline timeline = Timeline.open(bridged, journalId, baseFile, indexDirectory)) {
-                Optional<Tree> replayed = replay(timeline, bridged, indexDirectory);
+                Optional<Tree> replayed = replay(timeline, bridged);
                 if (replayed.isEmpty()) {
+                    return Optional.empty();
+                }
+                if (!BridgeSearch.haveSameRows(replayed.get(), database)) {
                     break;
                 }
                 if (compareContents(replayed.get(), bridged.bridges())) {
                     return Optional.of(bridged.bridges());
                 }
-            } catch (StoreException | UserException | UncheckedIOException unusable) {
-                LOG.debug("the journal cannot be replayed from {}", baseFile, unusable);
-                break;
             }
         }
-        return Optional.empty();
+        throw new StoreException(
+                StoreException.Reason.MISMATCH, "the bridged journal gives another tree");
     }
 
-    /**
-     * Adds each bridge when the replay gets to it. Empty unless it ends with the database's rows.
-     */
-    private Optional<Tree> replay(Timeline timeline, BridgedEntries bridged, Path indexDirectory)
-            throws IOException {
+    /** Adds each bridge when the replay gets to it. Empty if one is not possible. */
+    private Optional<Tree> replay(Timeline timeline, BridgedEntries bridged) throws IOException {
         long base = timeline.baseIndex();
         long end = database.appliedIndex();
         for (EntryRange range : unreadable) {
@@ -163,12 +168,15 @@ public final class BridgePlanner {
         }
         long start = Math.max(base, rangeAfter(base).map(range -> range.first() - 1).orElse(end));
         long allowance = READABLE_ENTRIES_MAX;
-        try (Replayer replayer = timeline.at(start, (done, all) -> countEntry())) {
+        try (Replayer replayer =
+                timeline.at(timeline.checkpointUpTo(start), ProgressListener.NONE)) {
+            replayer.to(start, (done, all) -> countEntry());
             Tree tree = replayer.tree();
             for (EntryRange range : unreadable) {
                 if (range.last() > tree.appliedIndex()) {
                     replayTo(range.first() - 1, replayer, bridged);
-                    Optional<Tree> after = treeAfter(range, tree, allowance, indexDirectory);
+                    Optional<Tree> after =
+                            treeAfter(range, tree, allowance, timeline.historyIndex());
                     if (after.isEmpty()) {
                         return Optional.empty();
                     }
@@ -180,7 +188,7 @@ public final class BridgePlanner {
                 }
             }
             replayTo(end, replayer, bridged);
-            return BridgeSearch.haveSameRows(tree, database) ? Optional.of(tree) : Optional.empty();
+            return Optional.of(tree);
         }
     }
 
@@ -263,11 +271,12 @@ public final class BridgePlanner {
 
     /** Searches up to one anchor after the other, and beyond further ranges if it must. */
     private Optional<Tree> treeAfter(
-            EntryRange range, Tree before, long allowance, Path indexDirectory) throws IOException {
+            EntryRange range, Tree before, long allowance, HistoryIndex history)
+            throws IOException {
         long first = range.last();
         while (first <= database.appliedIndex()
                 && readableCount(range.first(), first) <= allowance) {
-            Tree anchor = anchorFrom(first, indexDirectory);
+            Tree anchor = anchorFrom(first, history);
             Optional<EntryRange> next = rangeAfter(first);
             long beforeNext = next.map(other -> other.first() - 1).orElse(Long.MAX_VALUE);
             long lastReadable = Math.min(anchor.appliedIndex(), beforeNext);
@@ -276,6 +285,7 @@ public final class BridgePlanner {
             Optional<Tree> found =
                     new BridgeSearch(
                                     entries,
+                                    history,
                                     before,
                                     anchor,
                                     lastReadable,
@@ -291,24 +301,14 @@ public final class BridgePlanner {
     }
 
     /** The first known tree as of an entry or a later one. Only its rows may be used. */
-    private Tree anchorFrom(long index, Path indexDirectory) {
-        for (Path file : HistoryIndex.files(indexDirectory, HistoryIndex.STATE)) {
-            long last = HistoryIndex.lastIndexOf(file);
-            try {
-                StateFile state =
-                        last >= index && last < database.appliedIndex()
-                                ? StateFile.open(file, journalId)
-                                : null;
-                if (state != null && state.index() == last) {
-                    TreeLoader loader = new TreeLoader();
-                    state.load(loader);
-                    return loader.load(state::zeros, new LockTable(() -> 0), 0);
-                }
-            } catch (IOException | BufferUnderflowException damaged) {
-                LOG.debug("{} cannot be read", file, damaged);
-            }
+    private Tree anchorFrom(long index, HistoryIndex history) {
+        StateFile state = history.stateFrom(index);
+        if (state == null || state.index() >= database.appliedIndex()) {
+            return database;
         }
-        return database;
+        TreeLoader loader = new TreeLoader();
+        state.load(loader);
+        return loader.load(state::zeros, new LockTable(() -> 0), 0);
     }
 
     private Optional<EntryRange> rangeAfter(long index) {
@@ -329,18 +329,21 @@ public final class BridgePlanner {
     private List<Transfer> transfer(
             EntryRange range, Tree before, Tree after, boolean hasContents) {
         List<Transfer> parts = new ArrayList<>();
+        boolean lacksContents = false;
         for (Attributes row : after.entries()) {
             Optional<BitSet> lasting =
                     Optional.ofNullable(lastingBytes.get(row.inode()))
                             .filter(bytes -> bytes.bridgeIndex() == range.first())
                             .map(LastingBytes::offsets);
             if (!row.equals(before.get(row.inode())) || lasting.isPresent()) {
-                parts.add(
-                        part(
-                                row,
-                                hasContents && !row.isDirectory()
-                                        ? content(row, before, lasting)
-                                        : new byte[0]));
+                byte[] data =
+                        hasContents && !row.isDirectory()
+                                ? content(row, before, lasting)
+                                : new byte[0];
+                parts.add(part(row, data));
+                lacksContents |=
+                        RemovedContent.isIn(data)
+                                && !BackgroundPaths.isAny(after.pathOf(row.inode()));
             }
         }
         parts.addAll(
@@ -352,10 +355,7 @@ public final class BridgePlanner {
         if (!parts.isEmpty()
                 || !after.root().equals(before.root())
                 || before.openTransfer() != null) {
-            parts.add(
-                    0,
-                    new Transfer.Begun(
-                            Transfer.Source.DATABASE, 0, after.version(), Bridge.REASON));
+            parts.add(0, Bridge.begun(after.version(), lacksContents));
             parts.add(1, part(after.root(), new byte[0]));
         }
         parts.add(COMMIT);

@@ -27,6 +27,7 @@ import org.jpmxcfs.materializer.tree.TreeLoader;
  */
 record BridgeSearch(
         EntrySource entries,
+        HistoryIndex history,
         Tree before,
         Tree anchor,
         long lastReadable,
@@ -76,7 +77,7 @@ record BridgeSearch(
         if (index >= lastReadable) {
             return index == anchor.appliedIndex() ? Optional.of(anchor) : Optional.empty();
         }
-        TreeInference inference = new TreeInference(before, index, anchor);
+        TreeInference inference = new TreeInference(before, index, anchor, history);
         try (JournalReader reader = entries.reader(index + 1)) {
             for (long next = index + 1; next <= lastReadable; next++) {
                 Entry entry = reader.next();

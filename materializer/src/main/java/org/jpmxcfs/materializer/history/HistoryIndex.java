@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -246,6 +247,19 @@ public final class HistoryIndex {
             }
         }
         return null;
+    }
+
+    /**
+     * The oldest stored state as of {@code index} or a later entry, even an unreadable one; or
+     * null.
+     */
+    StateFile stateFrom(long index) {
+        return files(directory, STATE).stream()
+                .filter(file -> lastIndexOf(file) >= index)
+                .map(this::state)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private StateFile state(Path file) {

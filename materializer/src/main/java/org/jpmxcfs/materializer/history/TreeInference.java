@@ -67,7 +67,10 @@ final class TreeInference {
     private record Request(int origin, long id) {}
 
     private final Tree before;
+    private final long gapEnd;
     private final Tree anchor;
+    private final HistoryIndex history;
+
     private final Map<String, Optional<Usage>> byPath = new HashMap<>(); // empty: known as absent
     private final NavigableMap<Long, Usage> byInode = new TreeMap<>();
     private final Map<String, Usage> oldByPath = new TreeMap<>(); // directories before children
@@ -78,17 +81,17 @@ final class TreeInference {
     private final Set<Long> transferredInodes = new HashSet<>();
     private final Set<Long> droppedInodes = new LinkedHashSet<>();
 
-    private final long gapEnd;
     private final BitSet steps = new BitSet(); // by their distance from the end of the gap
     private long stepCount;
     private long countableSteps = Long.MAX_VALUE; // those before a transfer or another gap
     private Entry previousStep;
     private OptionalLong versionByWrite = OptionalLong.empty();
 
-    TreeInference(Tree before, long gapEnd, Tree anchor) {
+    TreeInference(Tree before, long gapEnd, Tree anchor, HistoryIndex history) {
         this.gapEnd = gapEnd;
         this.before = before;
         this.anchor = anchor;
+        this.history = history;
     }
 
     // --- what the entries show ---
@@ -104,7 +107,7 @@ final class TreeInference {
         Location at = mutation instanceof Mutation.Rename rename ? rename.from() : mutation.at();
         if (at != null && !isRepeated(entry)) {
             Optional<Usage> changed =
-                    at.path().isEmpty() ? changeInode(at.base(), entry) : change(at, mutation);
+                    at.path().isEmpty() ? changeInode(at.base(), entry) : change(at, entry);
             changed.ifPresent(node -> addStep(node, entry));
         }
     }
@@ -150,7 +153,8 @@ final class TreeInference {
     }
 
     /** Returns the node that a mutation changes; empty if it must have been refused. */
-    private Optional<Usage> change(Location at, Mutation mutation) {
+    private Optional<Usage> change(Location at, Entry entry) {
+        Mutation mutation = entry.mutation();
         String path = pathOf(at);
         Attributes lasting = anchor.find(path);
         if (lasting != null && lasting.equals(before.get(lasting.inode()))) {
@@ -163,11 +167,33 @@ final class TreeInference {
         Optional<Usage> node = find(path);
         if (node.isPresent() && mutation instanceof Mutation.Rename rename) {
             remove(path);
-            replace(pathOf(rename.to()), node.get());
+            String target = pathOf(rename.to());
+            if (!byPath.containsKey(target) && isKnownToReplace(entry, target)) {
+                find(target);
+            }
+            replace(target, node.get());
         } else if (mutation instanceof Mutation.Delete || mutation instanceof Mutation.Unlock) {
             remove(path);
         }
         return node;
+    }
+
+    /** A rename does not say whether its target existed. Its request or the index may. */
+    private boolean isKnownToReplace(Entry rename, String target) {
+        GuestPath guest = GuestPath.parse(target);
+        if (guest != null && rename.by().apiRequest().startsWith("update VM " + guest.id() + ":")) {
+            return true;
+        }
+        long index = rename.index();
+        return history.parts().stream()
+                .filter(
+                        part ->
+                                part.firstIndex() <= index
+                                        && index <= part.lastIndex()
+                                        && part.isIntact())
+                .flatMap(part -> part.changesOf(target).stream())
+                .map(IndexPart.LocatedChange::change)
+                .anyMatch(change -> change.index() == index && change.replaces());
     }
 
     private void addStep(Usage node, Entry entry) {
