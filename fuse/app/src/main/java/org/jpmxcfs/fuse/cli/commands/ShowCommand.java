@@ -81,7 +81,7 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
                         });
         if (found.version().content().filter(RemovedContent::isIn).isPresent()) {
             throw new UserException(
-                    "%s: this content was removed from the history; 'jpmxcfs history PATH' says by whom"
+                    "%s: this content was removed from the history; 'jpmxcfs history PATH' says why"
                             .formatted(Printable.path(treePath.name())));
         }
         return found;

@@ -153,6 +153,7 @@ final class StepReader {
         replayer.handOver();
     }
 
+    /** The checksum tells a transfer from the lost entries that had led to the same tree. */
     String fingerprint() {
         return tree.version()
                 + " "
@@ -160,7 +161,9 @@ final class StepReader {
                 + " "
                 + tree.nodeCount()
                 + " "
-                + tree.totalBytes();
+                + tree.totalBytes()
+                + " "
+                + tree.checksum();
     }
 
     /** All files of the present tree, as if they had just been created. */
@@ -310,7 +313,11 @@ final class StepReader {
                 }
             }
         }
-        boolean isOtherCluster = authority.length > 0 && !Arrays.equals(authority, authority());
+        boolean isOtherCluster =
+                authority.length > 0
+                        && !Arrays.equals(authority, authority())
+                        && !RemovedContent.isIn(authority)
+                        && !RemovedContent.isIn(authority());
         StateTransfer transfer =
                 new StateTransfer(
                         change.takeover().cause(NodeNames.of(tree)),

@@ -213,7 +213,8 @@ final class ViewUpdater implements AutoCloseable {
         replayTo(beforeWindow);
         steps.read(entries, stored, this::apply, () -> false);
         // After a power failure, other entries may have the indexes of those that were lost.
-        if (!fingerprint.equals(state.tree())) {
+        // The fingerprint of an earlier release lacks the last field.
+        if (!fingerprint.equals(state.tree()) && !fingerprint.startsWith(state.tree() + " ")) {
             return false;
         }
         if (isWriting) {
