@@ -1,20 +1,24 @@
 package org.jpmxcfs.bench;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import org.jpmxcfs.bench.ha.HaRounds;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -22,8 +26,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Writes the journal of a large and busy cluster, as of a whole year. The first start of a daemon
- * makes the database of it, and its index in the background.
+ * Writes the data directory of a cluster with HA and edits of guests: base, compressed journal and
+ * the history's index. The first start of a daemon makes the database of it.
  */
 @Command(
         name = "long-history",
@@ -38,18 +42,15 @@ import picocli.CommandLine.Parameters;
 public final class LongHistory implements Callable<Integer> {
     public static final int FIRST_GUEST = 100;
 
-    private static final int NODES = 16;
     private static final int USERS = 10;
-    private static final int SERVICE = 900; // its process id
 
-    /** Steps of a program that replaces a file: create, write, rename. */
-    private static final int STEPS = 3;
+    /** Unless the changes are given. Each takes three entries, and HA takes the rest. */
+    public static final double ENTRIES_A_CHANGE = 4.5;
 
-    /** One replaced file in this many is the status of an HA service. */
-    private static final int STATUS_EVERY = 3;
+    /** Entries of one round or change follow each other within this time. */
+    private static final int PAUSE_MILLIS_MAX = 6;
 
-    /** The segments that a daemon makes in a year. */
-    private static final int SEGMENTS = 730;
+    private static final long SEGMENT_MILLIS = Duration.ofHours(12).toMillis();
 
     private static final long SEGMENT_BYTES = 64 << 20;
     private static final int SYNC_MILLIS = 60_000;
@@ -93,6 +94,27 @@ public final class LongHistory implements Callable<Integer> {
             description = "Change one of four usual settings of a guest, in place of a random key.")
     private boolean isBySettings;
 
+    @Option(
+            names = "--changes",
+            description = "Changes of guests, evenly spread (default: two thirds of the entries).")
+    private Long changes;
+
+    @Option(names = "--days", description = "Days that the entries span (default: 365).")
+    private double days = 365;
+
+    @Option(names = "--nodes", description = "Nodes (default: 16).")
+    private int nodes = 16;
+
+    @Option(names = "--ha-guests", description = "Guests that HA manages (default: 30).")
+    private int haGuests = 30;
+
+    @Option(
+            names = "--observer",
+            description = "Write the entries of an observer, not those of a Raft member.")
+    private boolean isObserver;
+
+    private final HaRounds.Appender appender = this::append;
+    private long[] requestIds; // the last one of each node
     private int[][] settings; // of each guest, those that change
     private final Random random = new Random(20_251_122);
     private ChronicleJournal journal;
@@ -106,92 +128,102 @@ public final class LongHistory implements Callable<Integer> {
     public Integer call() throws IOException {
         Files.createDirectory(directory);
         settings = new int[guests][4];
+        requestIds = new long[nodes + 1];
         Path base = directory.resolve("base.db");
-        long length = Duration.ofDays(365).toMillis();
+        long length = (long) (days * Duration.ofDays(1).toMillis());
         long start = System.currentTimeMillis() - length;
         timeMillis = start;
         JournalConfig config =
                 JournalConfig.of(directory.resolve("journal"), "bench")
                         .withBatchMillis(SYNC_MILLIS)
-                        .withSegments(length / SEGMENTS, SEGMENT_BYTES);
+                        .withSegments(SEGMENT_MILLIS, SEGMENT_BYTES);
         try (ChronicleJournal open =
                 ChronicleJournal.open(config, () -> Instant.ofEpochMilli(timeMillis))) {
             journal = open;
             try (SqliteStore emptyTree = SqliteStore.open(base)) {
                 emptyTree.setJournal(open.id());
             }
-            makeTree();
-            for (int i = 0; journal.lastIndex() + STEPS <= entries; i++) {
-                timeMillis = start + (long) ((double) length * journal.lastIndex() / entries);
-                change(i);
-            }
+            write(start, length, new HistoryIndexer(config.directory(), base));
         }
         return 0;
     }
 
-    private void makeTree() throws IOException {
-        append(Author.UNKNOWN, new Mutation.MakeDirectory(Location.of("nodes")));
-        append(Author.UNKNOWN, new Mutation.MakeDirectory(Location.of("ha")));
-        for (int i = 1; i <= NODES; i++) {
-            String node = "nodes/n" + i;
-            append(Author.UNKNOWN, new Mutation.MakeDirectory(Location.of(node)));
-            append(Author.UNKNOWN, new Mutation.MakeDirectory(Location.of(node + "/qemu-server")));
+    private void write(long startMillis, long lengthMillis, HistoryIndexer indexer)
+            throws IOException {
+        HaRounds ha = new HaRounds(nodes, haGuests, isObserver, appender);
+        ha.begin();
+        List<Integer> order = makeGuests();
+        double changeCount = changes == null ? entries / ENTRIES_A_CHANGE : changes;
+        long first = journal.lastIndex();
+        long changed = 0;
+        while (journal.lastIndex() < entries) {
+            double share = (double) (journal.lastIndex() - first) / (entries - first);
+            timeMillis = Math.max(timeMillis, startMillis + (long) (share * lengthMillis));
+            if (changed < share * changeCount) {
+                change(order.get((int) (changed++ % guests)));
+            } else {
+                ha.next(timeMillis / 1000);
+            }
+            while (indexer.isDue(journal.lastIndex())
+                    && indexer.advance(journal.snapshot(journal.lastIndex()), journal.id())) {
+                compress();
+            }
         }
-        for (int i = 0; i < guests; i++) {
-            replace(guest(i), config(i), user());
+        compress();
+    }
+
+    private void compress() throws IOException {
+        while (journal.compressNext(nanos -> true)) {}
+    }
+
+    /** Returns their numbers in the order in which they take turns to change. */
+    private List<Integer> makeGuests() throws IOException {
+        for (int node = 1; node <= nodes; node++) {
+            append(
+                    node,
+                    Author.UNKNOWN,
+                    new Mutation.MakeDirectory(Location.of("nodes/n" + node + "/qemu-server")));
         }
-    }
-
-    private void change(int number) throws IOException {
-        if (number % STATUS_EVERY == 0) {
-            int node = number / STATUS_EVERY % (NODES + 1);
-            String file = node == 0 ? "ha/manager_status" : "nodes/n" + node + "/lrm_status";
-            byte[] status =
-                    "{\"state\":\"active\",\"timestamp\":%d}"
-                            .formatted(timeMillis / 1000)
-                            .getBytes(StandardCharsets.US_ASCII);
-            replace(file, status, new Author(0, Author.NO_LOGIN, SERVICE, "pve-ha-lrm"));
-        } else {
-            int guest = random.nextInt(guests);
-            replace(guest(guest), config(guest), user());
+        List<Integer> order = new ArrayList<>();
+        for (int guest = 0; guest < guests; guest++) {
+            change(guest);
+            order.add(guest);
         }
+        Collections.shuffle(order, random);
+        return order;
     }
 
-    private void replace(String file, byte[] content, Author by) throws IOException {
-        Location temporary = Location.of(file + ".tmp." + by.pid());
-        append(by, new Mutation.Create(temporary));
-        append(by, new Mutation.Write(temporary, 0, content));
-        append(by, new Mutation.Rename(temporary, Location.of(file)));
+    private void change(int guest) throws IOException {
+        int node = guest % nodes + 1;
+        String file = "nodes/n%d/qemu-server/%d.conf".formatted(node, FIRST_GUEST + guest);
+        appender.save(node, user(), file, config(guest));
     }
 
-    private void append(Author by, Mutation mutation) throws IOException {
-        journal.append(new Entry(journal.lastIndex() + 1, 0, 0, 0, timeMillis, by, mutation));
+    private void append(int node, Author by, Mutation mutation) throws IOException {
+        timeMillis += random.nextInt(PAUSE_MILLIS_MAX);
+        long requestId = isObserver ? 0 : ++requestIds[node];
+        journal.append(
+                new Entry(journal.lastIndex() + 1, 0, node, requestId, timeMillis, by, mutation));
     }
 
-    private static String guest(int number) {
-        return "nodes/n%d/qemu-server/%d.conf".formatted(number % NODES + 1, FIRST_GUEST + number);
-    }
-
-    private byte[] config(int guest) {
+    private String config(int guest) {
         if (isBySettings) {
             int[] own = settings[guest];
             own[random.nextInt(own.length)]++;
             String mac = "%02X:%02X".formatted(guest >> 8 & 0xff, guest & 0xff);
             return GUEST.formatted(
-                            guest,
-                            FIRST_GUEST + guest,
-                            1 + own[0],
-                            1_024 * (1 + own[1]),
-                            1 + own[2],
-                            8 + own[3],
-                            mac)
-                    .getBytes(StandardCharsets.US_ASCII);
+                    guest,
+                    FIRST_GUEST + guest,
+                    1 + own[0],
+                    1_024 * (1 + own[1]),
+                    1 + own[2],
+                    8 + own[3],
+                    mac);
         }
         byte[] key = new byte[RANDOM_BYTES];
         random.nextBytes(key);
         return "cores: %d\nmemory: 4096\nname: guest-%d\nsshkeys: %s\n"
-                .formatted(1 + random.nextInt(8), guest, Base64.getEncoder().encodeToString(key))
-                .getBytes(StandardCharsets.US_ASCII);
+                .formatted(1 + random.nextInt(8), guest, Base64.getEncoder().encodeToString(key));
     }
 
     private Author user() {

@@ -29,9 +29,6 @@ public final class HistoryBenchmark implements Callable<Integer> {
     private static final int RUNS = 21;
     private static final int QUERY_RUNS = 3; // each starts Java
 
-    /** {@link LongHistory} writes each change in three entries, and after two the state of HA. */
-    private static final double ENTRIES_A_CHANGE = 4.5;
-
     /** At the default size. A time would find nothing in a directory that was kept. */
     private static final long ENTRIES_AN_HOUR = 500;
 
@@ -83,7 +80,7 @@ public final class HistoryBenchmark implements Callable<Integer> {
     }
 
     private long entryCount() {
-        return (long) (changes * ENTRIES_A_CHANGE);
+        return (long) (changes * LongHistory.ENTRIES_A_CHANGE);
     }
 
     private boolean writeJournal() {
@@ -93,7 +90,6 @@ public final class HistoryBenchmark implements Callable<Integer> {
                 == 0;
     }
 
-    /** The daemon builds the journal's own index at the same time, on the same processor. */
     private void measureBuild(Daemon daemon) throws IOException, InterruptedException {
         Duration before = ProcessUsage.time(daemon.process());
         double millis = run("history", "-n", "1").millis();
