@@ -69,6 +69,15 @@ final class Nodes {
         return walk(0, path, path.length());
     }
 
+    /** The node that these names lead to from the root, or null. */
+    TreeNode find(List<String> names) {
+        TreeNode node = root();
+        for (int i = 0; node != null && i < names.size(); i++) {
+            node = node.child(names.get(i));
+        }
+        return node;
+    }
+
     Refusal whyAbsent(Location at) {
         return whyAbsent(at.base(), at.path(), at.path().length());
     }

@@ -41,6 +41,9 @@ public final class Tree {
      */
     public static final long UNKNOWN_CHECKSUM = -1;
 
+    /** Split once, because most entries look for it. */
+    private static final List<String> SEAL_NAMES = List.of(SEAL.split("/", -1));
+
     private static final long NO_FILE = 0; // the inode of the root, which has no content
 
     private final Nodes nodes;
@@ -97,7 +100,7 @@ public final class Tree {
         }
         boolean isWrite = entry.mutation() instanceof Mutation.Write;
         if (isTransfer || (version() != versionBefore && !isWrite)) {
-            isSealed = find(SEAL) != null;
+            isSealed = nodes.find(SEAL_NAMES) != null;
         }
         checksum.add(entry, outcome);
         if (applier.openTransfer() == null) {

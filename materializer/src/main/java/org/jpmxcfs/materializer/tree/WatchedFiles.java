@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
 
 /**
  * Counts changes of the files that Proxmox's tools cache. The tools compare the counts in {@code
@@ -60,6 +61,9 @@ public final class WatchedFiles {
                     "multipath.cfg",
                     "multipath-overrides.conf");
 
+    private static final Map<String, Integer> NUMBERS =
+            PATHS.stream().collect(Collectors.toMap(path -> path, PATHS::indexOf));
+
     private final AtomicLongArray changes = new AtomicLongArray(PATHS.size());
     private volatile long version; // changed by the writer only
 
@@ -102,7 +106,7 @@ public final class WatchedFiles {
 
     /** Index of a path in {@link #paths()}, or -1. */
     static int numberOf(String path) {
-        return PATHS.indexOf(path);
+        return NUMBERS.getOrDefault(path, -1);
     }
 
     void changed(PathRole role) {
