@@ -28,6 +28,11 @@ public interface EntrySource {
         }
     }
 
+    /** Opens a faster way to read many single entries. */
+    default EntryLookup lookup() {
+        return this::entry;
+    }
+
     /** Whether the entry with this index is still at that position; false if unknown. */
     default boolean holds(long index, RecordPosition position) {
         return false;

@@ -13,6 +13,7 @@ import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.EntryLookup;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
@@ -186,6 +187,11 @@ public final class ChronicleJournal implements Journal {
         return near != null && holds(fromIndex, near)
                 ? new SegmentReader(segments, fromIndex, near)
                 : segments.reader(fromIndex);
+    }
+
+    @Override
+    public EntryLookup lookup() {
+        return new SegmentLookup(this, segments.segments());
     }
 
     @Override

@@ -32,8 +32,6 @@ import org.jpmxcfs.log.util.BinarySearch;
  * thread.
  */
 final class CompressedSegment implements SegmentBytes {
-    /** Size that each block should have at least, except the last. */
-    static final int BLOCK_BYTES = 256 << 10;
 
     /** More than any block has: a quarter MiB, a record, and Chronicle's own documents. */
     private static final int BLOCK_BYTES_MAX = 4 << 20;
@@ -60,6 +58,7 @@ final class CompressedSegment implements SegmentBytes {
     private final List<Member> members = new ArrayList<>(); // as far as they were needed
     private final ByteBuffer header =
             ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private long fileBytes; // known from the first member on
     private long nextAt; // where the next member begins in the file; -1 after the last
     private final Inflater inflater = new Inflater(true);
     private final DeltaCoding delta = new DeltaCoding();
@@ -181,9 +180,11 @@ final class CompressedSegment implements SegmentBytes {
             nextAt = -1;
             return false;
         }
+        if (members.isEmpty()) {
+            fileBytes = file.channel().size();
+        }
         Member member = member(header.flip(), end(), nextAt + HEADER_BYTES);
-        if (member == null
-                || member.compressedAt + member.compressedBytes > file.channel().size()) {
+        if (member == null || member.compressedAt + member.compressedBytes > fileBytes) {
             nextAt = -1;
             return false;
         }
@@ -220,8 +221,7 @@ final class CompressedSegment implements SegmentBytes {
     }
 
     /** Reads until {@code target} is full; false if the source ends before. */
-    private static boolean fill(SegmentBytes source, ByteBuffer target, long at)
-            throws IOException {
+    static boolean fill(SegmentBytes source, ByteBuffer target, long at) throws IOException {
         long next = at;
         while (target.hasRemaining()) {
             int count = source.read(target, next);

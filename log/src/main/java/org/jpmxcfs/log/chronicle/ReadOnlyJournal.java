@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.jpmxcfs.log.EntryLookup;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
@@ -166,6 +167,11 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
         public boolean holds(long index, RecordPosition position) {
             return index <= lastIndex && segments.holds(index, position);
         }
+
+        @Override
+        public EntryLookup lookup() {
+            return new SegmentLookup(this, segments);
+        }
     }
 
     /** A cursor that follows the writer: after the end, it continues once an entry was appended. */
@@ -183,6 +189,11 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
     @Override
     public Entry entry(long index, RecordPosition position) throws JournalException {
         return new Snapshot(segments, Long.MAX_VALUE).entry(index, position);
+    }
+
+    @Override
+    public EntryLookup lookup() {
+        return new SegmentLookup(this, segments);
     }
 
     public JournalStat stat() throws JournalException {

@@ -194,7 +194,7 @@ final class SegmentStore implements SegmentReader.Source {
     private boolean compress(Segment segment, LongPredicate pace) throws IOException {
         if (!JournalDirectory.isCompressed(segment.file())) {
             List<Block> blocks = new ArrayList<>();
-            SegmentScan.Found found = findBlocks(segment.file(), blocks);
+            SegmentScan.Found found = BlockLayout.find(segment.file(), blocks);
             if (found.end() != SegmentScan.End.CLOSED) {
                 compressedNumber = segment.start().number(); // a damaged segment stays as it is
                 return true;
@@ -227,24 +227,6 @@ final class SegmentStore implements SegmentReader.Source {
         return table.all().contains(segment);
     }
 
-    /** Begins a block after the first record, and then after each quarter MiB. */
-    private static SegmentScan.Found findBlocks(Path file, List<Block> blocks) throws IOException {
-        return SegmentScan.walk(
-                file,
-                (offset, record) -> {
-                    long index = RecordCodec.index(record);
-                    long next = RecordCodec.isEntry(record) ? index : index + 1;
-                    if (blocks.isEmpty()) {
-                        blocks.add(new Block(0, next));
-                    } else if (blocks.size() == 1
-                            || offset - blocks.get(blocks.size() - 1).offset()
-                                    >= CompressedSegment.BLOCK_BYTES) {
-                        blocks.add(new Block(offset, next));
-                    }
-                    return true;
-                });
-    }
-
     /** See {@link ChronicleJournal#rewrite}. */
     boolean rewrite(long sinceMillis, UnaryOperator<Entry> edit, LongPredicate pace)
             throws JournalException {
@@ -265,7 +247,7 @@ final class SegmentStore implements SegmentReader.Source {
         long startNanos = System.nanoTime();
         if (rewriter.changes(segment.file())) {
             List<Block> blocks = new ArrayList<>();
-            SegmentScan.Found found = findBlocks(segment.file(), blocks);
+            SegmentScan.Found found = BlockLayout.find(segment.file(), blocks);
             if (!writeCompressed(segment, blocks, found, rewriter::rewrite, pace)) {
                 return !isKnown(segment);
             }
@@ -298,7 +280,7 @@ final class SegmentStore implements SegmentReader.Source {
                 return false;
             }
             List<Block> copied = new ArrayList<>();
-            if (!findBlocks(copy, copied).equals(found) || !copied.equals(blocks)) {
+            if (!BlockLayout.find(copy, copied).equals(found) || !copied.equals(blocks)) {
                 throw new IOException("the compressed copy differs from the segment");
             }
             synchronized (files) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jpmxcfs.log.EntryLookup;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
@@ -39,6 +40,7 @@ final class CheckpointReplay implements AutoCloseable {
     private static final long FETCHED_BYTES_MAX = 4 << 20;
 
     private final SqliteStore store;
+    private final EntryLookup lookup;
     private final ContentSource journal;
     private final Replayer replayer;
     private final Tree tree;
@@ -49,7 +51,8 @@ final class CheckpointReplay implements AutoCloseable {
 
     CheckpointReplay(Timeline timeline, StateFile state, SqliteStore store) throws IOException {
         this.store = store;
-        this.journal = new IndexedContents(timeline).of(state);
+        this.lookup = timeline.source().lookup();
+        this.journal = new IndexedContents(timeline, lookup).of(state);
         TreeLoader loader = new TreeLoader();
         state.load(loader);
         this.tree = loader.load(this::read, new LockTable(() -> 0), 0);
@@ -182,6 +185,7 @@ final class CheckpointReplay implements AutoCloseable {
     @Override
     public void close() throws StoreException {
         replayer.close();
+        lookup.close();
         for (DatabaseReader database : databases) {
             database.close();
         }

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jpmxcfs.log.EntryLookup;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Limits;
@@ -31,13 +32,19 @@ final class IndexedContents {
     private static final int OTHER_PARTS = 4;
 
     private final Timeline timeline;
+    private final EntryLookup entries;
     private final Map<Long, Tree> trees = new HashMap<>(); // by their last entries
     // What each transfer brought, by its last entry and the inode.
     private final Map<Long, Map<Long, byte[]>> transferred = new HashMap<>();
     private long transferredBytes;
 
     IndexedContents(Timeline timeline) {
+        this(timeline, timeline.source()::entry);
+    }
+
+    IndexedContents(Timeline timeline, EntryLookup entries) {
         this.timeline = timeline;
+        this.entries = entries;
     }
 
     /** The contents of the files of a stored state. */
@@ -120,7 +127,7 @@ final class IndexedContents {
         if (located.change().kind() == PathChange.Kind.TRUNCATE) {
             return Arrays.copyOf(before, located.change().sizeAfter());
         }
-        Entry entry = timeline.source().entry(located.change().index(), located.place());
+        Entry entry = entries.entry(located.change().index(), located.place());
         if (entry == null
                 || entry.timeMillis() != located.change().timeMillis()
                 || !(entry.mutation() instanceof Mutation.Write write)) {

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -209,6 +210,155 @@ class HistoryIndexTest {
             // then
             assertSameDatabases(random, "0");
         }
+    }
+
+    @Test
+    void shouldRebuildWithoutASegmentThatHoldsNoPresentContent() throws IOException {
+        // given
+        writeThreeSegments();
+        store(dir.resolve("expected.db"), journal.lastIndex());
+        Files.delete(segmentFile(1));
+        // when
+        rebuild(List.of());
+        // then
+        assertRebuilt();
+    }
+
+    @Test
+    void shouldNeedADatabaseForAContentInALostSegment() throws IOException {
+        // given
+        writeThreeSegments();
+        store(dir.resolve("expected.db"), journal.lastIndex());
+        Files.delete(segmentFile(2));
+        // when, then
+        assertThrows(JournalException.class, () -> rebuild(List.of()));
+        assertFalse(Files.exists(dir.resolve("actual.db")));
+        rebuild(List.of(dir.resolve("expected.db")));
+        assertRebuilt();
+    }
+
+    /**
+     * After the first segment: one with a content that the last entry replaces, one with a present
+     * content, and one with the newest state.
+     */
+    private void writeThreeSegments() throws IOException {
+        createFilesUpTo(1);
+        for (String name : List.of("replaced", "kept", "recent")) {
+            journal.endSegment();
+            append(new Mutation.Create(Location.of(name)));
+            append(new Mutation.Write(Location.of(name), 0, new byte[] {1}));
+            createFilesUpTo(journal.lastIndex() + 3 * PART_ENTRIES);
+        }
+        build();
+        append(new Mutation.Write(Location.of("replaced"), 0, new byte[] {2}));
+    }
+
+    private Path segmentFile(int number) throws IOException {
+        try (Stream<Path> files = Files.list(dir.resolve("journal"))) {
+            return files.filter(file -> file.toString().endsWith(".cq4"))
+                    .sorted()
+                    .toList()
+                    .get(number);
+        }
+    }
+
+    @Test
+    void shouldNotTakeAnEditedContentFromADatabase() throws IOException, SQLException {
+        // given
+        writeThreeSegments();
+        store(dir.resolve("expected.db"), journal.lastIndex());
+        Path edited = Files.copy(dir.resolve("expected.db"), dir.resolve("edited.db"));
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + edited);
+                Statement statement = connection.createStatement()) {
+            assertEquals(
+                    1, statement.executeUpdate("UPDATE tree SET data = x'07' WHERE name = 'kept'"));
+        }
+        byte[] before = Files.readAllBytes(edited);
+        // when
+        rebuild(List.of(Files.writeString(dir.resolve("garbage.db"), "garbage"), edited));
+        // then
+        assertRebuilt();
+        assertArrayEquals(before, Files.readAllBytes(edited));
+    }
+
+    @Test
+    void shouldNotRebuildFromAnEmptyTreeIfTheLostBaseHadAFile() throws IOException {
+        // given
+        writeThreeSegments();
+        store(dir.resolve("expected.db"), journal.lastIndex());
+        Backups.exportTo(dir.resolve("expected.db"), base);
+        indexing.dropAll();
+        journal.truncateFrom(1);
+        try (SqliteStore store = SqliteStore.open(base)) {
+            store.setJournal(journal.id());
+        }
+        createFilesUpTo(PART_ENTRIES);
+        build();
+        Files.delete(base);
+        // when
+        IOException failure = assertThrows(IOException.class, () -> rebuild(List.of()));
+        // then
+        assertTrue(failure.getMessage().contains("base.db is missing"), failure::getMessage);
+    }
+
+    @Test
+    void shouldNotReplayTheJournalForATemporaryFileThatWasLeftBehind() throws IOException {
+        // given
+        indexing = indexer(5);
+        for (String name : List.of("status.tmp.1", "status")) {
+            append(new Mutation.Create(Location.of(name)));
+            append(new Mutation.Write(Location.of(name), 0, new byte[] {1}));
+        }
+        while (journal.lastIndex() < 5_000) {
+            append(new Mutation.Write(Location.of("status"), 0, new byte[] {2}));
+        }
+        build();
+        store(dir.resolve("expected.db"), journal.lastIndex());
+        // when
+        int readCount = rebuild(List.of());
+        // then
+        assertRebuilt();
+        assertTrue(readCount < 2_500, readCount + " entries");
+    }
+
+    @Test
+    void shouldKeepTheEarlierPartsOfAFileWhoseLaterOnesAreDropped() throws IOException {
+        // given
+        indexing = new HistoryIndexer(dir.resolve("journal"), base, PART_ENTRIES, 5, 1 << 20);
+        createFilesUpTo(500);
+        build();
+        // when
+        indexing.dropAfter(399);
+        // then
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"));
+                Timeline indexed = past(from)) {
+            assertEquals(300, indexed.historyIndex().through());
+            assertTrue(indexed.checkpointUpTo(500) <= 300);
+        }
+    }
+
+    /** Rebuilds the last state, and returns how many entries that has read. */
+    private int rebuild(List<Path> databases) throws IOException {
+        try (ReadOnlyJournal from = ReadOnlyJournal.open(dir.resolve("journal"))) {
+            CountedEntries entries = new CountedEntries(from.snapshot());
+            try (Timeline indexed =
+                    Timeline.open(
+                            entries, from.id(), base, HistoryIndex.in(dir.resolve("journal")))) {
+                indexed.rebuild(
+                        dir.resolve("actual.db"),
+                        indexed.lastIndex(),
+                        databases,
+                        ProgressListener.NONE);
+            }
+            assertEquals(0, entries.openCount());
+            return entries.count();
+        }
+    }
+
+    private void assertRebuilt() throws IOException {
+        assertEquals(
+                tables(dir.resolve("expected.db"), "checksum"),
+                tables(dir.resolve("actual.db"), "checksum"));
     }
 
     /** Fills the ledger and the cluster log. */
