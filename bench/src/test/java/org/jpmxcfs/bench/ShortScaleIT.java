@@ -8,13 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jpmxcfs.bench.mount.GrowthBenchmark;
+import org.jpmxcfs.bench.mount.RecoveryBenchmark;
 import org.jpmxcfs.bench.mount.ScaleBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Runs {@code bench/run scale} and {@code growth} in a short form. */
+/** Runs {@code bench/run scale}, {@code recovery} and {@code growth} in a short form. */
 class ShortScaleIT {
     @BeforeAll
     static void prepareMounting() throws IOException {
@@ -34,6 +35,19 @@ class ShortScaleIT {
                                 "--line-prefix=" + ShortBenchmarksIT.PREFIX,
                                 "1000",
                                 "10000");
+
+        assertEquals(0, status);
+    }
+
+    @Test
+    void shouldServeTheSameGuestsAfterEachRebuild() {
+        int status =
+                new CommandLine(new RecoveryBenchmark())
+                        .execute(
+                                "--app=" + Daemon.BUILT,
+                                "--line-prefix=" + ShortBenchmarksIT.PREFIX,
+                                "--entries=40000",
+                                "--guests=50");
 
         assertEquals(0, status);
     }

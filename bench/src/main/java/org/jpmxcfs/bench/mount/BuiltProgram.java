@@ -24,23 +24,24 @@ final class BuiltProgram {
      * 0. All its files are in {@code place}, its data in {@code data} there.
      */
     Daemon start(Path place, List<String> options) throws IOException {
+        return start(List.of("taskset", "-c", "0"), place, options);
+    }
+
+    private Daemon start(List<String> prefix, Path place, List<String> options) throws IOException {
         Path mountPoint = Files.createDirectories(place.resolve("mount"));
         Path log = place.resolve("log");
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "taskset",
-                                "-c",
-                                "0",
-                                launcher(),
-                                "mount",
-                                mountPoint.toString(),
-                                "--data-dir=" + place.resolve("data"),
-                                "--run-dir=" + place.resolve("run"),
-                                "--node=bench",
-                                "--local",
-                                "--no-ipc",
-                                "--foreground"));
+        List<String> command = new ArrayList<>(prefix);
+        command.addAll(
+                List.of(
+                        launcher(),
+                        "mount",
+                        mountPoint.toString(),
+                        "--data-dir=" + place.resolve("data"),
+                        "--run-dir=" + place.resolve("run"),
+                        "--node=bench",
+                        "--local",
+                        "--no-ipc",
+                        "--foreground"));
         command.addAll(options);
         Process process =
                 new ProcessBuilder(command)
@@ -50,5 +51,10 @@ final class BuiltProgram {
         Daemon daemon = new Daemon(process, mountPoint);
         daemon.awaitMount(log);
         return daemon;
+    }
+
+    /** Starts such a daemon on all processors, as a service does. */
+    Daemon startUnpinned(Path place) throws IOException {
+        return start(List.of(), place, List.of());
     }
 }

@@ -12,7 +12,7 @@ import org.jpmxcfs.log.util.Polling;
 
 /** A daemon under measurement, with its mount. */
 record Daemon(Process process, Path mountPoint) implements AutoCloseable {
-    private static final Duration START_WITHIN = Duration.ofMinutes(5);
+    private static final Duration START_WITHIN = Duration.ofMinutes(15);
     private static final long STOP_SECONDS_MAX = 20;
 
     /** Starts the server that does nothing on processor 0, with a mount in this directory. */
