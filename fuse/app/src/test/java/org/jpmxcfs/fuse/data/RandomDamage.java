@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.util.FileTree;
 
@@ -181,20 +182,18 @@ final class RandomDamage {
         }
         FileTime time = Files.getLastModifiedTime(file);
         byte[] bytes = Files.readAllBytes(file);
-        int usedSize = bytes.length; // an open segment consists mostly of zeros
-        while (usedSize > 0 && bytes[usedSize - 1] == 0) {
-            usedSize--;
-        }
-        if (usedSize == 0) {
+        // A small segment consists mostly of zeros that nothing reads.
+        int[] used = IntStream.range(0, bytes.length).filter(i -> bytes[i] != 0).toArray();
+        if (used.length == 0) {
             return;
         }
-        int at = (int) (random.nextDouble() * usedSize);
+        int at = Math.max(0, used[(int) (random.nextDouble() * used.length)] - random.nextInt(4));
         if (action == Action.FLIP) {
             bytes[at] = (byte) (bytes[at] ^ (1 << random.nextInt(Byte.SIZE)));
         }
         Files.write(file, action == Action.FLIP ? bytes : Arrays.copyOf(bytes, at));
         Files.setLastModifiedTime(file, time);
-        note(harm, "at byte %d of %d".formatted(at, usedSize));
+        note(harm, "at byte %d of %d".formatted(at, used[used.length - 1] + 1));
     }
 
     private void overlay(Target target) throws IOException {

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.data.RecoveryAttempt.Start;
  * One seed: a life, its damage, and the judgement of each {@link RecoveryProperty} that applies.
  */
 final class RecoveryCase {
+    private static final List<Role> ROLES = List.of(Role.values());
     private static final Pattern NO_LOSS = Pattern.compile("(?i)nothing is lost");
     private static final Pattern ENTRY = Pattern.compile("(?i)the tree as of entry (\\d+)");
     private static final Pattern LOSS = Pattern.compile("(?i)entries (\\d+) to (\\d+) are lost");
@@ -49,7 +50,7 @@ final class RecoveryCase {
         life =
                 new NodeLife(
                         directory.resolve("own"),
-                        Role.values()[Math.floorMod(seed, Role.values().length)],
+                        ROLES.get(Math.floorMod(seed, ROLES.size())),
                         random);
         lives.add(life);
         damage = new RandomDamage(damaged, life, this::otherLife, random, transcript::add);
@@ -82,9 +83,17 @@ final class RecoveryCase {
                     .lines()
                     .filter(line -> !line.matches("\tat (org.junit|java.base).*"))
                     .forEach(transcript::add);
-            expect(RecoveryProperty.NO_UNCHECKED_EXCEPTION, false);
+            expect(RecoveryProperty.NO_UNCHECKED_EXCEPTION, isLostContent(e));
         }
         return results;
+    }
+
+    /** A read may fail with EIO if the content is damaged, and so is what could restore it. */
+    private boolean isLostContent(Throwable failure) {
+        return failure instanceof TreeImage.UnreadableException
+                && damage.has(Action.FLIP, Target.DATABASE)
+                && !damage.isWithin(
+                        Target.DATABASE, Target.WAL, Target.WRITTEN, Target.REACHED, Target.INDEX);
     }
 
     /** The lives, the damage and all messages. */

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -13,20 +15,34 @@ import org.jpmxcfs.materializer.tree.Tree;
 record TreeImage(Map<String, String> contents) {
     static final TreeImage EMPTY = new TreeImage(Map.of());
 
-    static TreeImage of(Tree tree) {
+    /** A file of the tree cannot be read. */
+    static final class UnreadableException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        UnreadableException(IOException cause) {
+            super(cause);
+        }
+    }
+
+    static TreeImage of(Tree tree) throws UnreadableException {
         Map<String, String> contents = new TreeMap<>();
         for (Attributes node : tree.entries()) {
             String path = tree.pathOf(node.inode());
             if (!node.isDirectory()) {
-                contents.put(
-                        path,
-                        new String(
-                                tree.content(node.inode()).toBytes(), StandardCharsets.ISO_8859_1));
+                contents.put(path, read(tree, node));
             } else if (node.inode() != tree.root().inode()) {
                 contents.put(path + "/", "");
             }
         }
         return new TreeImage(contents);
+    }
+
+    private static String read(Tree tree, Attributes file) throws UnreadableException {
+        try {
+            return new String(tree.content(file.inode()).toBytes(), StandardCharsets.ISO_8859_1);
+        } catch (UncheckedIOException e) {
+            throw new UnreadableException(e.getCause());
+        }
     }
 
     List<String> files() {
