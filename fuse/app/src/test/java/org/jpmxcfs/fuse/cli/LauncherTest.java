@@ -263,6 +263,50 @@ class LauncherTest {
     }
 
     @Test
+    void shouldWaitForADaemonWhileItsReplayAdvances() throws Exception {
+        // given
+        java(
+                "case $* in *"
+                        + MAKES
+                        + "*) exit 1;; esac;"
+                        + "for n in 1 2 3 4 5 6; do echo \"jpmxcfs: reading the journal: $n entries\"; sleep 1; done;"
+                        + "echo 'mounted on /mnt/pve'");
+        mountTimeout = "5";
+
+        // when
+        CommandRun run = launch("mount");
+
+        // then
+        assertEquals(0, run.status(), run::toString);
+        assertTrue(run.err().contains("reading the journal: 6 entries"), run::toString);
+    }
+
+    @Test
+    void shouldStopADaemonWhoseReplayHangsWhateverElseItPrints() throws Exception {
+        // given
+        java(
+                "echo 'jpmxcfs: reading the journal: 1 entries'; while echo warning; do sleep 0.2; done");
+        mountTimeout = "2";
+
+        // when
+        CommandRun run = launch("mount");
+
+        // then
+        assertEquals(1, run.status());
+        assertTrue(run.err().contains("not mounted after 2 s without progress"), run::toString);
+    }
+
+    @Test
+    void shouldUseTheSecondCompilerOnlyToReadTheWholeJournal() throws Exception {
+        java("case $* in *TieredStopAtLevel=1*) echo first;; *) echo second;; esac");
+
+        assertEquals("second\n", launch("journal", "verify").out());
+        assertEquals("second\n", launch("journal", "repair").out());
+        assertEquals("first\n", launch("journal", "stat").out());
+        assertEquals("first\n", launch("journal").out());
+    }
+
+    @Test
     void shouldStayInTheForegroundWhenAsked() throws Exception {
         // given
         java("echo \"$@\"; exit 3");

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** The exit status of another program, and its output with standard error. */
 public record ProgramRun(int status, String text) {
@@ -19,7 +20,15 @@ public record ProgramRun(int status, String text) {
 
     /** Fails if there is no such program, or if it does not end in time. */
     public static ProgramRun of(List<String> command, long secondsMax) throws IOException {
-        return of(command, ProcessBuilder.Redirect.PIPE, secondsMax);
+        return of(command, secondsMax, () -> false);
+    }
+
+    /**
+     * The same, but the time begins again whenever {@code hasAdvanced}, which is polled, is true.
+     */
+    public static ProgramRun of(List<String> command, long secondsMax, BooleanSupplier hasAdvanced)
+            throws IOException {
+        return of(command, ProcessBuilder.Redirect.PIPE, secondsMax, hasAdvanced);
     }
 
     /** The same with a text as its standard input. */
@@ -28,14 +37,18 @@ public record ProgramRun(int status, String text) {
         Path input = Files.createTempFile("jpmxcfs-run", ".in");
         try {
             Files.write(input, text.getBytes(StandardCharsets.UTF_8));
-            return of(command, ProcessBuilder.Redirect.from(input.toFile()), secondsMax);
+            return of(
+                    command, ProcessBuilder.Redirect.from(input.toFile()), secondsMax, () -> false);
         } finally {
             Files.deleteIfExists(input);
         }
     }
 
     private static ProgramRun of(
-            List<String> command, ProcessBuilder.Redirect input, long secondsMax)
+            List<String> command,
+            ProcessBuilder.Redirect input,
+            long secondsMax,
+            BooleanSupplier hasAdvanced)
             throws IOException {
         Path output = Files.createTempFile("jpmxcfs-run", ".out");
         try {
@@ -45,7 +58,7 @@ public record ProgramRun(int status, String text) {
                             .redirectErrorStream(true)
                             .redirectOutput(output.toFile())
                             .start();
-            if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
+            if (!awaitEnd(process, secondsMax, hasAdvanced)) {
                 process.destroyForcibly();
                 throw new IOException(
                         String.join(" ", command) + ": not done after " + secondsMax + " s");
@@ -58,5 +71,18 @@ public record ProgramRun(int status, String text) {
         } finally {
             Files.deleteIfExists(output);
         }
+    }
+
+    private static boolean awaitEnd(Process process, long secondsMax, BooleanSupplier hasAdvanced)
+            throws InterruptedException {
+        long sinceNanos = System.nanoTime();
+        while (!process.waitFor(1, TimeUnit.SECONDS)) {
+            if (hasAdvanced.getAsBoolean()) {
+                sinceNanos = System.nanoTime();
+            } else if (System.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(secondsMax)) {
+                return false;
+            }
+        }
+        return true;
     }
 }

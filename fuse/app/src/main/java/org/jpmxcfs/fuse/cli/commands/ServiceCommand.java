@@ -70,9 +70,14 @@ public final class ServiceCommand extends CommandGroup {
                         new MountCommand(),
                         options == null ? unit.defaults() + ", JPMXCFS_OPTIONS" : "--with");
         try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
-            SwitchPlan plan = node.install(Optional.ofNullable(options), diverts);
+            Optional<String> given = Optional.ofNullable(options);
+            SwitchPlan plan = node.install(given, diverts);
             boolean hasSwitched =
-                    carryOut(plan, node.lossesOfInstall(Optional.ofNullable(options)), planning);
+                    carryOut(
+                            plan,
+                            node.lossesOfInstall(given),
+                            node.replayOfInstall(given),
+                            planning);
             planning.json.print(
                     new Installed(
                             unit.target().toString(),
@@ -84,13 +89,15 @@ public final class ServiceCommand extends CommandGroup {
     }
 
     /** Returns whether another daemon serves the node now. */
-    private boolean carryOut(SwitchPlan plan, List<String> losses, PlanOptions planning)
+    private boolean carryOut(
+            SwitchPlan plan, List<String> losses, Optional<String> replay, PlanOptions planning)
             throws IOException {
         if (plan.isHandover() || planning.isDryRun()) {
             planning.say(plan.title());
             plan.texts().forEach(text -> planning.say("  " + text));
         }
         losses.forEach(this::note);
+        replay.ifPresent(this::note);
         if (planning.isDryRun()) {
             return false;
         }
@@ -126,7 +133,7 @@ public final class ServiceCommand extends CommandGroup {
             throws IOException {
         try (NodeSwitch node = new NodeSwitch(planning.root(), this::note)) {
             SwitchPlan plan = node.uninstall(!isWithoutObserver);
-            boolean hasSwitched = carryOut(plan, List.of(), planning);
+            boolean hasSwitched = carryOut(plan, List.of(), Optional.empty(), planning);
             planning.json.print(new Uninstalled(ServiceUnit.NAME, hasSwitched, plan.texts()));
         }
     }

@@ -1,8 +1,13 @@
 package org.jpmxcfs.fuse.machine.systemd;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartProgress implements ProgressListener {
     /** How each report begins. The launcher has the same words. */
-    static final String PREFIX = "reading the journal: ";
+    private static final String PREFIX = "reading the journal: ";
 
     private static final Logger LOG = LoggerFactory.getLogger(StartProgress.class);
     private static final Duration FIRST_AFTER = Duration.ofSeconds(2);
@@ -35,6 +40,24 @@ public final class StartProgress implements ProgressListener {
     StartProgress(Consumer<String> lines, LongSupplier nanoTime) {
         this.lines = lines;
         this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Follows the start of another process by its status. The result passes new reports on to
+     * {@code lines}, and says whether there were any.
+     */
+    static BooleanSupplier follow(Supplier<String> status, Consumer<String> lines) {
+        // A unit that has failed keeps its last status.
+        Set<String> seen = new HashSet<>(status.get().lines().toList());
+        return () -> {
+            List<String> reports =
+                    status.get()
+                            .lines()
+                            .filter(line -> line.startsWith(PREFIX) && !seen.contains(line))
+                            .toList();
+            reports.forEach(lines);
+            return seen.addAll(reports);
+        };
     }
 
     /** A lower count is progress, too: each phase of a start counts from 0. */

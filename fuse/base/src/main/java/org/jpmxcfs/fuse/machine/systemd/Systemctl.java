@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jpmxcfs.fuse.machine.ProgramRun;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
@@ -42,6 +43,11 @@ public record Systemctl(Path root) {
 
     /** Runs one command; it gets 120 s, a start as long as the units allow, and a stop an hour. */
     public ProgramRun run(String... arguments) throws IOException {
+        return run(report -> {}, arguments);
+    }
+
+    /** The same; during a start, {@code progress} receives the reports of {@link StartProgress}. */
+    public ProgramRun run(Consumer<String> progress, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("systemctl"));
         if (!root.equals(ROOT)) {
             command.add("--root=" + root);
@@ -49,9 +55,28 @@ public record Systemctl(Path root) {
         command.addAll(List.of(arguments));
         return switch (arguments[0]) {
             case "stop" -> ProgramRun.of(command, STOP_SECONDS_MAX);
-            case "start", "restart" -> ProgramRun.of(command, START_SECONDS_MAX);
+            case "start", "restart" ->
+                    ProgramRun.of(
+                            command,
+                            START_SECONDS_MAX,
+                            StartProgress.follow(this::statusTexts, progress));
             default -> ProgramRun.of(command);
         };
+    }
+
+    /** What the service and the observer last told systemd. Other units wait for their start. */
+    private String statusTexts() {
+        try {
+            return run(
+                            "show",
+                            "--property=StatusText",
+                            "--value",
+                            ServiceUnit.NAME,
+                            ServiceUnit.OBSERVER)
+                    .text();
+        } catch (IOException unknown) {
+            return "";
+        }
     }
 
     /** Runs one command, which must succeed. */

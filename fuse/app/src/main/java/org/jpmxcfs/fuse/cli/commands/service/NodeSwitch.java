@@ -172,6 +172,23 @@ public final class NodeSwitch implements AutoCloseable {
                 stored.loweringBy(next).filter(lower -> service.file().isPresent()));
     }
 
+    /** Warns if the first start after {@link #install} needs a long replay. */
+    public Optional<String> replayOfInstall(Optional<String> given) throws IOException {
+        Server server = server();
+        if (server == Server.SERVICE || server == Server.JPMXCFS_BY_HAND) {
+            return Optional.empty();
+        }
+        String options = serviceOptions(given, isObserved());
+        DataDirectory data = inRoot(dataDir(options));
+        boolean takesObserved = hasSystemData(options) && Files.notExists(data.journal());
+        return ReplayForecast.warning(
+                data.database(), takesObserved ? inRoot(DataDirectory.OBSERVED.path()) : data);
+    }
+
+    private DataDirectory inRoot(Path path) {
+        return new DataDirectory(root.resolve(Path.of("/").relativize(path)));
+    }
+
     private static List<String> sentences(Optional<String> removal, Optional<String> lowering) {
         return Stream.concat(removal.stream(), lowering.stream()).toList();
     }
@@ -308,8 +325,7 @@ public final class NodeSwitch implements AutoCloseable {
 
     /** A witness without pmxcfs has no {@code /etc/pve} to lose. */
     private void requireNoMember(String options, boolean hasPmxcfs) throws IOException {
-        DataDirectory data =
-                new DataDirectory(root.resolve(Path.of("/").relativize(dataDir(options))));
+        DataDirectory data = inRoot(dataDir(options));
         if (NodeState.isMember(data) && (hasPmxcfs || ClusterFiles.hasMount(data))) {
             throw new UserException(
                     "this node is a member of a Raft cluster, where pmxcfs must not serve /etc/pve: first run 'jpmxcfs cluster switch-engine corosync' for the whole cluster, or 'jpmxcfs node separate' for this node");

@@ -213,7 +213,7 @@ final class SwitchSteps {
                     systemctl.enable(ServiceUnit.OBSERVER);
                     if (systemctl.isRunning()) {
                         Instant began = Instant.now();
-                        if (systemctl.run("restart", ServiceUnit.OBSERVER).status() != 0) {
+                        if (systemctl.run(notices, "restart", ServiceUnit.OBSERVER).status() != 0) {
                             throw failedStart(ServiceUnit.OBSERVER, began);
                         }
                     }
@@ -225,7 +225,7 @@ final class SwitchSteps {
             throws IOException {
         Instant began = Instant.now();
         systemctl.run("reset-failed", unit);
-        if (systemctl.run("start", unit).status() != 0) {
+        if (systemctl.run(notices, "start", unit).status() != 0) {
             throw failedStart(unit, began);
         }
         if (!Polling.await(
