@@ -97,6 +97,15 @@ public final class AuditChain {
         return last == null ? startHash : last.hash();
     }
 
+    /** The last entry of this journal that a stored chain covers; 0 if there is no such chain. */
+    public static long lastIndexIn(Path journalDirectory, UUID journal) throws IOException {
+        return new ChainFile(journalDirectory)
+                .read()
+                .filter(chain -> chain.journal().equals(journal))
+                .map(Chain::lastIndex)
+                .orElse(0L);
+    }
+
     public static Path directoryIn(Path journalDirectory) {
         return new ChainFile(journalDirectory).path.getParent();
     }

@@ -17,14 +17,18 @@ public record Damage(
         Kind kind, Path file, long lastGoodIndex, long lostIndex, boolean afterPowerCut) {
     public enum Kind {
         CHECKSUM("a record fails its checksum"),
-        HOLE("records lie behind a gap"),
+        HOLE("records are missing in this file"),
         ORDER("entries are not in order"),
-        MISSING("a segment file is missing before it");
+        MISSING("the segment before this file is missing or unreadable");
 
         private final String text;
 
         Kind(String text) {
             this.text = text;
+        }
+
+        String text() {
+            return text;
         }
     }
 
@@ -32,8 +36,12 @@ public record Damage(
     public String sentence() {
         String lost =
                 lostIndex > lastGoodIndex
-                        ? "entries " + (lastGoodIndex + 1) + " to " + lostIndex + " lie behind it"
-                        : "nothing was seen behind it";
+                        ? "entries "
+                                + (lastGoodIndex + 1)
+                                + " to "
+                                + lostIndex
+                                + " are damaged or follow the damage"
+                        : "no later entry was found";
         return file + ": " + kind.text + "; entries up to " + lastGoodIndex + " are good, " + lost;
     }
 }

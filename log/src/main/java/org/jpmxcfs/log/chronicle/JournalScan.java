@@ -92,22 +92,19 @@ final class JournalScan {
     /** Whether the file begins as the next segment must; otherwise records the reason. */
     private boolean accept(Path file, SegmentScan.First first, boolean isNewest)
             throws IOException {
-        if (first.isNewer()) {
-            throw foreign(file, "was written by a newer version; use that version or a later one");
-        }
+        requireKnownFormat(file, first);
         if (first.start() != null) {
             UUID journal = first.start().journal();
             if (!segments.isEmpty() && !journal.equals(segments.get(0).start().journal())) {
                 throw foreign(file, "belongs to another journal; move it out of the directory");
             }
-            if (!segments.isEmpty()
-                    && first.start().number() != newestSegment().start().number() + 1) {
+            if (!segments.isEmpty() && !canFollow(first.start())) {
                 recordDamage(Damage.Kind.MISSING, file, first.start().firstIndex() - 1);
                 return false;
             }
             return true;
         }
-        if (first.isNothing() && isNewest && first.found().end() != SegmentScan.End.BROKEN) {
+        if (first.isUnfinished() && isNewest) {
             unfinished = file;
         } else if (first.isNothing() && segments.isEmpty()) {
             throw foreign(file, "holds nothing of a journal; move it out of the directory");
@@ -115,6 +112,21 @@ final class JournalScan {
             recordDamage(Damage.Kind.CHECKSUM, file, first.found().newestIndexAfter());
         }
         return false;
+    }
+
+    /** A missing segment whose entries are covered is not noticed, like other damage there. */
+    private boolean canFollow(SegmentStart start) {
+        long next = newestSegment().start().number() + 1;
+        return start.number() == next
+                || (start.number() > next && start.firstIndex() <= coveredIndex + 1);
+    }
+
+    static SegmentScan.First requireKnownFormat(Path file, SegmentScan.First first)
+            throws JournalException {
+        if (first.isNewer()) {
+            throw foreign(file, "was written by a newer version; use that version or a later one");
+        }
+        return first;
     }
 
     private static JournalException foreign(Path file, String what) {
@@ -197,6 +209,16 @@ final class JournalScan {
 
         Records(long coveredIndex) {
             this.coveredIndex = coveredIndex;
+        }
+
+        /** Expects the first record of a segment next. */
+        void beginSegment(SegmentStart start) {
+            hasBegun = false;
+            started(start);
+        }
+
+        boolean isStopped() {
+            return isStopped;
         }
 
         @Override

@@ -167,6 +167,11 @@ final class RecordCodec {
         return bytes.getLong(INDEX_AT);
     }
 
+    /** Index of the newest entry that precedes an intact record. */
+    static long indexBefore(ByteBuffer bytes) {
+        return index(bytes) - (isEntry(bytes) ? 1 : 0);
+    }
+
     static byte kind(ByteBuffer bytes) {
         return bytes.get(KIND_AT);
     }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.JournalException;
 
@@ -17,16 +18,7 @@ import org.jpmxcfs.log.JournalException;
 final class Repair {
     private static final int PART_BYTES = 64 << 10;
 
-    private final Path directory;
-    private final JournalScan found;
-    private final Instant now;
-    private final List<Path> aside = new ArrayList<>();
-
-    private Repair(Path directory, JournalScan found, Instant now) {
-        this.directory = directory;
-        this.found = found;
-        this.now = now;
-    }
+    private Repair() {}
 
     static List<Path> run(JournalConfig config, InstantSource clock) throws JournalException {
         Path directory = config.directory();
@@ -51,34 +43,45 @@ final class Repair {
             if (found.damage == null) {
                 break;
             }
-            Repair repair = new Repair(directory, found, now);
-            repair.run();
-            aside.addAll(repair.aside);
+            List<Path> files =
+                    found.files.subList(found.files.indexOf(found.damaged), found.files.size());
+            boolean hasGoodPart =
+                    found.segments.stream()
+                            .anyMatch(segment -> segment.file().equals(found.damaged));
+            long goodBytes = hasGoodPart ? found.newest.offset() : 0;
+            aside.addAll(cut(files, goodBytes, found.damage.afterPowerCut(), now));
         }
         return List.copyOf(aside);
     }
 
-    private void run() throws IOException {
-        Path damaged = found.damaged;
-        Path rebuilt = rebuild(damaged);
-        if (rebuilt == null || !found.damage.afterPowerCut()) { // that one shows by itself
-            mark();
+    /**
+     * Ends a journal after the first bytes of the first of these segments, its newest ones. Returns
+     * the dated names of the former files.
+     */
+    static List<Path> cut(List<Path> files, long goodBytes, boolean afterPowerCut, Instant now)
+            throws IOException {
+        Path damaged = files.get(0);
+        Path directory = damaged.toAbsolutePath().getParent();
+        Path rebuilt = goodBytes == 0 ? null : rebuild(damaged, goodBytes);
+        if (rebuilt == null || !afterPowerCut) { // that one shows by itself
+            mark(directory);
         }
         // Segments after a gap are useless, and would be taken for the end of the journal.
-        List<Path> files = found.files;
-        for (int i = files.size() - 1; !files.get(i).equals(damaged); i--) {
-            putAside(files.get(i));
+        List<Path> aside = new ArrayList<>();
+        for (int i = files.size() - 1; i > 0; i--) {
+            aside.addAll(0, JournalDirectory.putAside(files.get(i), now));
         }
         if (rebuilt == null) {
-            putAside(damaged);
+            aside.addAll(0, JournalDirectory.putAside(damaged, now));
         } else {
-            exchange(damaged, rebuilt);
+            exchange(damaged, rebuilt, now).ifPresent(kept -> aside.add(0, kept));
         }
         DurableFiles.sync(directory);
+        return aside;
     }
 
     /** Marks the journal before any file changes: the next writer must know of the repair. */
-    private void mark() throws IOException {
+    static void mark(Path directory) throws IOException {
         Path mark = directory.resolve(JournalDirectory.REPAIRED);
         if (!Files.exists(mark)) {
             Files.createFile(mark);
@@ -86,27 +89,24 @@ final class Repair {
         }
     }
 
-    private void exchange(Path damaged, Path rebuilt) throws IOException {
+    /**
+     * Puts a rebuilt segment in place. Returns the dated name of its former file, if it had one.
+     */
+    static Optional<Path> exchange(Path damaged, Path rebuilt, Instant now) throws IOException {
         Path file = JournalDirectory.storedFile(damaged);
-        Path kept = JournalDirectory.asideOf(file, now);
-        Files.createLink(kept, file);
-        aside.add(0, kept);
-        DurableFiles.sync(directory);
+        Optional<Path> kept = Optional.empty();
+        if (Files.exists(file)) {
+            kept = Optional.of(Files.createLink(JournalDirectory.asideOf(file, now), file));
+            DurableFiles.sync(damaged.toAbsolutePath().getParent());
+        }
         DurableFiles.move(rebuilt, damaged);
         Files.deleteIfExists(JournalDirectory.compressed(damaged));
+        return kept;
     }
 
-    private void putAside(Path segment) throws IOException {
-        aside.addAll(0, JournalDirectory.putAside(segment, now));
-    }
-
-    /** Copies the good part of the damaged segment; null if there is none. */
-    private Path rebuild(Path damaged) throws IOException {
-        if (found.segments.stream().noneMatch(segment -> segment.file().equals(damaged))) {
-            return null;
-        }
-        long end = found.newest.offset();
-        Path copy = directory.resolve(JournalDirectory.COPYING);
+    /** Copies the good part of the damaged segment. */
+    private static Path rebuild(Path damaged, long end) throws IOException {
+        Path copy = damaged.resolveSibling(JournalDirectory.COPYING);
         Files.deleteIfExists(copy);
         try (SegmentBytes source = SegmentBytes.open(damaged);
                 FileChannel target =

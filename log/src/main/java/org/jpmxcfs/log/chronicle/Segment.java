@@ -19,7 +19,7 @@ record Segment(Path file, int cycle, SegmentStart start) {
     JournalException damaged(String how, long expected) {
         return new JournalException(
                 Reason.DAMAGED,
-                "%s %s; expected entry %d, run 'jpmxcfs journal verify'"
-                        .formatted(file, how, expected));
+                "entry %d cannot be read: %s %s; run 'jpmxcfs journal verify'"
+                        .formatted(expected, JournalDirectory.storedFile(file), how));
     }
 }

@@ -104,18 +104,29 @@ final class SegmentReader implements JournalReader {
         if (scan == null || nextIndex >= segmentEnd) {
             open();
         }
-        ByteBuffer record = scan.next();
+        ByteBuffer record = nextRecord();
         while (record != null && !RecordCodec.isNewer(record)) {
             long index = RecordCodec.index(record);
             if (index > nextIndex) {
-                throw segment.damaged("holds entry " + index + " instead", nextIndex);
+                throw segment.damaged("continues with entry " + index, nextIndex);
             }
             if (index == nextIndex && RecordCodec.isEntry(record)) {
                 return record;
             }
-            record = scan.next();
+            record = nextRecord();
         }
         return null;
+    }
+
+    /** Damage that precedes the wanted entry does not matter. */
+    private ByteBuffer nextRecord() throws IOException {
+        ByteBuffer record = scan.next();
+        return record == null && !mayEndHere() && scan.skipDamage() ? scan.next() : record;
+    }
+
+    /** Whether nothing says that the next entry exists. */
+    private boolean mayEndHere() {
+        return source.lastIndex() == Long.MAX_VALUE && segmentEnd == Long.MAX_VALUE;
     }
 
     private void open() throws IOException {
@@ -138,10 +149,9 @@ final class SegmentReader implements JournalReader {
     }
 
     private Entry atEnd() throws IOException {
-        boolean isWhole = source.lastIndex() == Long.MAX_VALUE && segmentEnd == Long.MAX_VALUE;
-        if (!isWhole || scan.isBroken()) {
+        if (!mayEndHere() || scan.isBroken()) {
             throw segment.exists()
-                    ? segment.damaged("ends before it", nextIndex)
+                    ? segment.damaged("is damaged or incomplete", nextIndex)
                     : dropped(nextIndex);
         }
         return null;

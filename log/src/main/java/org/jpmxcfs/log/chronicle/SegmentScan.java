@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Walks the documents of a queue file with plain reads, trusting nothing in it: Chronicle itself
@@ -67,7 +68,15 @@ final class SegmentScan implements AutoCloseable {
     }
 
     /** How a scan ended, and the newest index after a hole; the smallest long for none. */
-    record Found(End end, long offset, long newestIndexAfter) {}
+    record Found(End end, long offset, long newestIndexAfter) {
+        Optional<Damage.Kind> damage() {
+            return switch (end) {
+                case BROKEN -> Optional.of(Damage.Kind.CHECKSUM);
+                case HOLE -> Optional.of(Damage.Kind.HOLE);
+                case CLOSED, OPEN, TORN, STOPPED -> Optional.empty();
+            };
+        }
+    }
 
     /** How a segment begins. The start is null if the first record is another or missing. */
     record First(Found found, boolean isNewer, SegmentStart start) {
@@ -78,6 +87,11 @@ final class SegmentScan implements AutoCloseable {
         /** Whether there is no intact record, neither at the beginning nor after it. */
         boolean isNothing() {
             return found.end() != End.STOPPED && found.newestIndexAfter() == Long.MIN_VALUE;
+        }
+
+        /** Whether a writer may have ended before it finished the first record. */
+        boolean isUnfinished() {
+            return isNothing() && found.end() != End.BROKEN;
         }
     }
 
@@ -97,6 +111,11 @@ final class SegmentScan implements AutoCloseable {
     /** Opens a file from {@code offset} on, where a document begins. */
     static SegmentScan open(Path file, long offset) throws IOException {
         return new SegmentScan(SegmentBytes.open(file), offset);
+    }
+
+    /** Opens the file that Chronicle wrote, even if there is a compressed one. */
+    static SegmentScan openUncompressed(Path file) throws IOException {
+        return new SegmentScan(SegmentBytes.PlainSegment.open(file), 0);
     }
 
     static SegmentScan openBefore(Path file, long index) throws IOException {
@@ -209,7 +228,7 @@ final class SegmentScan implements AutoCloseable {
     }
 
     /** Finds out why there is no next record, and whether intact records follow. */
-    private Found end() throws IOException {
+    Found end() throws IOException {
         if (!load(offset, WORD_BYTES)) {
             return new Found(End.OPEN, offset, Long.MIN_VALUE);
         }
@@ -245,20 +264,41 @@ final class SegmentScan implements AutoCloseable {
     /** The newest index of all intact records from here on; the smallest long for none. */
     private long newestIndexAfter(long from) throws IOException {
         long newest = Long.MIN_VALUE;
-        long at = (from + 3) & ~3L;
-        while (load(at, RecordCodec.HEADER_BYTES)) {
-            int length = intactLength(at);
-            if (length > 0) {
-                newest = Math.max(newest, RecordCodec.index(at(at, length)));
-                at += (length + 3) & ~3;
-            } else {
-                // No header lies within zeros, of which an open segment has megabytes.
-                int loaded = (int) (windowAt + window.limit() - at);
-                int zeros = at(at, loaded).mismatch(SegmentFile.ZEROS);
-                at += Math.max(WORD_BYTES, (zeros - RecordCodec.HEADER_BYTES) & ~3);
-            }
+        for (long at = nextIntact(from); at >= 0; ) {
+            int length = RecordCodec.possibleLength(window, (int) (at - windowAt));
+            newest = Math.max(newest, RecordCodec.index(at(at, length)));
+            at = nextIntact(at + length);
         }
         return newest;
+    }
+
+    /** Moves to the first intact document after damage; false if there is none. */
+    boolean skipDamage() throws IOException {
+        for (long at = nextIntact(offset + 2 * WORD_BYTES); at >= 0; at = nextIntact(at + 1)) {
+            int length = intactLength(at);
+            if (load(at - WORD_BYTES, WORD_BYTES) && wordAt(at - WORD_BYTES) == length) {
+                offset = at - WORD_BYTES;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Loads the first intact record from here on, and returns its position; -1 if there is none.
+     */
+    private long nextIntact(long from) throws IOException {
+        long at = (from + 3) & ~3L;
+        while (load(at, RecordCodec.HEADER_BYTES)) {
+            if (intactLength(at) > 0) {
+                return at;
+            }
+            // No header lies within zeros, of which an open segment has megabytes.
+            int loaded = (int) (windowAt + window.limit() - at);
+            int zeros = at(at, loaded).mismatch(SegmentFile.ZEROS);
+            at += Math.max(WORD_BYTES, (zeros - RecordCodec.HEADER_BYTES) & ~3);
+        }
+        return -1;
     }
 
     private ByteBuffer at(long position, int length) {

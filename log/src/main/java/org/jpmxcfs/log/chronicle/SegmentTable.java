@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
@@ -14,7 +15,7 @@ import org.jpmxcfs.log.util.BinarySearch;
 
 /** Which segment holds which entries. A value, so that readers keep theirs. */
 final class SegmentTable {
-    // Ordered by number, without gaps.
+    // Ordered by number; a gap means that a file is missing.
     private final List<Segment> all;
     // Segments with valid entries: firstIndex rises, and each ends where the next begins.
     private final List<Segment> live;
@@ -64,6 +65,11 @@ final class SegmentTable {
                 throw IoErrors.failed("cannot read " + file, e);
             }
         }
+        if (!segments.isEmpty()) {
+            // An unpacked backup may have brought segments of another journal.
+            UUID journal = segments.get(segments.size() - 1).start().journal();
+            segments.removeIf(segment -> !segment.start().journal().equals(journal));
+        }
         return new SegmentTable(segments);
     }
 
@@ -97,10 +103,15 @@ final class SegmentTable {
         return live.get(Math.max(next - 1, 0));
     }
 
+    /** Whether an entry was not truncated or dropped. Its segment may be missing. */
     boolean holds(long index, RecordPosition position) {
-        return !all.isEmpty()
-                && firstIndex() <= index
-                && holding(index).start().number() == position.segment();
+        if (all.isEmpty() || index < firstIndex()) {
+            return false;
+        }
+        long number = holding(index).start().number();
+        int next = BinarySearch.firstFrom(all.size(), i -> all.get(i).start().number() <= number);
+        long nextNumber = next < all.size() ? all.get(next).start().number() : number + 1;
+        return number <= position.segment() && position.segment() < nextNumber;
     }
 
     /** Index after the last valid entry of {@code segment}; the largest long for the newest. */

@@ -178,7 +178,7 @@ class SnapshotTest {
 
             // then
             assertEquals(JournalException.Reason.DAMAGED, refusal.reason());
-            assertTrue(refusal.getMessage().startsWith(file + " ends before it; expected entry"));
+            assertTrue(refusal.getMessage().contains(" cannot be read: " + file + " "));
         }
     }
 

@@ -1,0 +1,404 @@
+package org.jpmxcfs.log.chronicle;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.jpmxcfs.log.Ballot;
+import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.EntryRange;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
+import org.jpmxcfs.log.model.Entry;
+
+/**
+ * The files of a journal directory that may be damaged, or mixed with those of a backup. It selects
+ * the segments that count, reads past damage, and repairs it. One thread.
+ */
+public final class JournalFiles {
+    private final Path directory;
+    private final List<Segment> selected = new ArrayList<>(); // by number; some may be missing
+    private final List<Path> rejected = new ArrayList<>();
+    // Files after the newest segment whose first record is damaged, with their newest entries.
+    private final TreeMap<Path, Long> damagedEnd = new TreeMap<>();
+    private boolean isForked;
+
+    // As the last check has found them.
+    private final List<Segment> segments = new ArrayList<>(); // with stand-ins for missing ones
+    private final List<Path> unusable = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private Ballot ballot = Ballot.NONE;
+    private long committedIndex;
+
+    private JournalFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    /**
+     * Reads the first record of each segment. The first of the {@code preferred} journals that has
+     * a segment counts, otherwise that of the newest segment.
+     */
+    public static JournalFiles in(Path directory, List<UUID> preferred) throws JournalException {
+        JournalFiles files = new JournalFiles(directory);
+        try {
+            if (Files.exists(directory)) {
+                files.select(preferred);
+            }
+            return files;
+        } catch (IOException e) {
+            throw files.unreadable(e);
+        }
+    }
+
+    private JournalException unreadable(IOException cause) {
+        return IoErrors.failed("cannot read the journal " + directory, cause);
+    }
+
+    private void select(List<UUID> preferred) throws IOException {
+        SegmentStarts starts = SegmentStarts.in(directory);
+        Map<Path, SegmentScan.First> newestFirst = new TreeMap<>(Comparator.reverseOrder());
+        for (Path file : JournalDirectory.list(directory)) {
+            newestFirst.put(file, JournalScan.requireKnownFormat(file, starts.first(file)));
+        }
+        List<UUID> present =
+                newestFirst.values().stream()
+                        .filter(first -> first.start() != null)
+                        .map(first -> first.start().journal())
+                        .toList();
+        Optional<UUID> journal =
+                Stream.concat(preferred.stream().filter(present::contains), present.stream())
+                        .findFirst();
+        newestFirst.forEach((file, first) -> select(file, first, journal));
+    }
+
+    private void select(Path file, SegmentScan.First first, Optional<UUID> journal) {
+        SegmentStart start = first.start();
+        if (start == null && selected.isEmpty()) {
+            if (!first.isUnfinished() || !damagedEnd.isEmpty()) {
+                damagedEnd.put(file, first.found().newestIndexAfter());
+            }
+        } else if (start == null || !start.journal().equals(journal.orElseThrow())) {
+            rejected.add(file);
+        } else {
+            Segment segment = new Segment(file, JournalDirectory.cycleOf(file), start);
+            if (selected.isEmpty() || canPrecede(segment, selected.get(0))) {
+                selected.add(0, segment);
+            } else {
+                isForked = true;
+                rejected.add(file);
+            }
+        }
+    }
+
+    /** Each segment has a higher number and a later cycle than the one before it. */
+    private static boolean canPrecede(Segment earlier, Segment later) {
+        long steps = later.start().number() - earlier.start().number();
+        return steps > 0 && steps <= later.cycle() - earlier.cycle();
+    }
+
+    public Optional<UUID> journal() {
+        return selected.stream().findFirst().map(segment -> segment.start().journal());
+    }
+
+    /** Whether the oldest segment begins with entry 1. */
+    public boolean hasFirstEntry() {
+        return !selected.isEmpty() && new SegmentTable(selected).firstIndex() == 1;
+    }
+
+    /** The entry with which the newest segment begins; 1 if there is no segment. */
+    public long newestFirstIndex() {
+        return selected.isEmpty() ? 1 : selected.get(selected.size() - 1).start().firstIndex();
+    }
+
+    /**
+     * Whether the directory mixes two continuations of the journal, as after two restored backups.
+     * Files that were derived from the journal may then describe the wrong one.
+     */
+    public boolean isForked() {
+        return isForked;
+    }
+
+    // --- reading --------------------------------------------------------------------------------
+
+    /**
+     * Reads the newest segment, those with entries after the covered index, and those that precede
+     * a missing one.
+     *
+     * @param baseIndex the entries after this one are expected. Damage in segments that hold only
+     *     earlier ones makes those segments stale
+     * @param progress gets the index of each record
+     */
+    public JournalInventory check(JournalConfig config, long baseIndex, LongConsumer progress)
+            throws JournalException {
+        segments.clear();
+        gaps.clear();
+        unusable.clear();
+        unusable.addAll(rejected);
+        SegmentWalk walk = new SegmentWalk(config.coveredIndex());
+        try {
+            for (int i = 0; i < selected.size(); i++) {
+                Segment segment = selected.get(i);
+                add(segment, baseIndex);
+                if (i + 1 == selected.size()) {
+                    gaps.addAll(walk.read(segment, Long.MAX_VALUE, reporting(progress)));
+                } else if (!isCovered(segment, selected.get(i + 1), config.coveredIndex())) {
+                    checkEnded(segment, selected.get(i + 1), walk, progress);
+                }
+            }
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+        ballot = walk.ballot();
+        committedIndex = walk.committedIndex();
+        return inventory(walk, config.bootId());
+    }
+
+    private static SegmentWalk.Receiver reporting(LongConsumer progress) {
+        return record -> progress.accept(RecordCodec.index(record));
+    }
+
+    private static boolean isCovered(Segment segment, Segment next, long coveredIndex) {
+        return next.start().number() == segment.start().number() + 1
+                && next.start().firstIndex() - 1 <= coveredIndex;
+    }
+
+    private void add(Segment segment, long baseIndex) {
+        SegmentStart start = segment.start();
+        boolean canBegin = start.restart() || start.firstIndex() - 1 <= baseIndex;
+        if (canBegin && !gaps.isEmpty()) {
+            segments.stream().filter(Segment::exists).forEach(stale -> unusable.add(stale.file()));
+            segments.clear();
+            gaps.clear();
+        } else if (!canBegin && segments.isEmpty() && start.number() > 1) {
+            addMissing(start.number() - 1, baseIndex + 1, segment);
+        }
+        segments.add(segment);
+    }
+
+    private void checkEnded(Segment segment, Segment next, SegmentWalk walk, LongConsumer progress)
+            throws IOException {
+        long number = segment.start().number();
+        long end = next.start().restart() ? 0 : next.start().firstIndex() - 1;
+        boolean isFollowed = next.start().number() == number + 1;
+        gaps.addAll(walk.read(segment, isFollowed ? end : 0, reporting(progress)));
+        if (!isFollowed) {
+            addMissing(number + 1, Math.min(walk.lastIndex(), end) + 1, next);
+        }
+    }
+
+    /** Adds stand-ins for the segments from {@code number} up to {@code next}, and their gap. */
+    private void addMissing(long number, long firstIndex, Segment next) {
+        SegmentStart later = next.start();
+        for (long missing = number; missing < later.number(); missing++) {
+            segments.add(standIn(next, missing, firstIndex, later.ballot(), 0));
+        }
+        Path file = JournalDirectory.storedFile(next.file());
+        long last = later.firstIndex() - 1;
+        gaps.add(new Gap(Damage.Kind.MISSING, file, number - 1, 0, firstIndex, last, false, false));
+    }
+
+    /** A segment that has no file yet. */
+    private Segment standIn(
+            Segment neighbour, long number, long firstIndex, Ballot vote, long committed) {
+        SegmentStart known = neighbour.start();
+        SegmentStart start =
+                new SegmentStart(
+                        known.journal(),
+                        number,
+                        firstIndex,
+                        false,
+                        0,
+                        known.timeMillis(),
+                        vote,
+                        committed,
+                        known.boot());
+        int cycle = neighbour.cycle() + Math.toIntExact(number - known.number());
+        // Not the name of its cycle, which a rejected file may have.
+        return new Segment(directory.resolve(".missing-" + number), cycle, start);
+    }
+
+    private JournalInventory inventory(SegmentWalk walk, String bootId) {
+        SegmentTable table = new SegmentTable(segments);
+        long newest = table.isEmpty() ? 0 : table.newest().start().number();
+        long last = Math.max(0, walk.lastIndex());
+        if (!damagedEnd.isEmpty()) {
+            Path file = JournalDirectory.storedFile(damagedEnd.firstKey());
+            long seen = Math.max(last, Collections.max(damagedEnd.values()));
+            gaps.add(new Gap(Damage.Kind.CHECKSUM, file, newest, 0, last + 1, seen, true, false));
+        }
+        if (!table.isEmpty()
+                && !table.newest().start().boot().id().equals(bootId)
+                && !walk.isStopped()) {
+            Path tail = damagedEnd.isEmpty() ? table.newest().file() : damagedEnd.lastKey();
+            gaps.replaceAll(gap -> afterPowerCutIn(tail, gap));
+        }
+        return new JournalInventory(
+                journal(),
+                table.isEmpty() ? 1 : table.firstIndex(),
+                last,
+                walk.committedIndex(),
+                walk.isStopped() && !walk.isClosed() && damagedEnd.isEmpty(),
+                List.copyOf(gaps),
+                unusable.stream().map(JournalDirectory::storedFile).sorted().toList());
+    }
+
+    private static Gap afterPowerCutIn(Path tail, Gap gap) {
+        return new Gap(
+                gap.kind(),
+                gap.file(),
+                gap.segment(),
+                gap.offset(),
+                gap.first(),
+                gap.last(),
+                gap.isOpenEnded(),
+                gap.file().equals(tail) && gap.kind() != Damage.Kind.MISSING);
+    }
+
+    /** The entries of the last {@link #check}, up to this one. Reading one in a gap fails. */
+    public EntrySource entries(long lastIndex) {
+        return new ReadOnlyJournal.Snapshot(new SegmentTable(segments), lastIndex);
+    }
+
+    /**
+     * The last entry of a backup that was unpacked here, whose database ends at {@code index}. The
+     * backup's newest segment is the first one that is neither closed nor compressed; if there is
+     * none, the result is {@code index}.
+     */
+    public long endOfBackup(long index) throws JournalException {
+        SegmentTable table = new SegmentTable(segments);
+        List<Segment> candidates =
+                segments.stream()
+                        .filter(segment -> table.endOf(segment) > index)
+                        .takeWhile(segment -> Files.exists(segment.file()))
+                        .toList();
+        try {
+            for (Segment segment : candidates) {
+                try (SegmentScan scan = SegmentScan.openUncompressed(segment.file())) {
+                    long last = index;
+                    for (ByteBuffer record = scan.next(); record != null; record = scan.next()) {
+                        last = Math.max(last, RecordCodec.index(record));
+                    }
+                    if (!scan.isClosed()) {
+                        return last < table.endOf(segment) ? last : index;
+                    }
+                }
+            }
+            return index;
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    // --- repairing ------------------------------------------------------------------------------
+
+    /** Gives the unusable files of the last {@link #check} dated names, and returns these. */
+    public List<Path> setUnusableAside(Instant now) throws IOException {
+        List<Path> kept = new ArrayList<>();
+        for (Path file : unusable) {
+            kept.addAll(JournalDirectory.putAside(file, now));
+        }
+        return kept;
+    }
+
+    /** Ends the journal before a gap. Returns the dated names of the former files. */
+    public List<Path> cut(Gap gap, Instant now) throws IOException {
+        segments.removeIf(segment -> segment.start().number() > gap.segment());
+        List<Path> files = JournalDirectory.list(directory);
+        if (!segments.isEmpty()) {
+            int last = files.indexOf(segments.get(segments.size() - 1).file());
+            files = files.subList(gap.offset() > 0 ? last : last + 1, files.size());
+        }
+        return Repair.cut(files, gap.offset(), gap.afterPowerCut(), now);
+    }
+
+    /**
+     * Adds an empty segment if one of these gaps is in the newest, which a writer requires to be
+     * intact.
+     *
+     * @param lastIndex the last entry of the journal
+     */
+    public void continueAfter(List<Gap> remaining, long lastIndex) throws IOException {
+        if (remaining.isEmpty()) {
+            return;
+        }
+        Segment newest = segments.get(segments.size() - 1);
+        SegmentStart before = newest.start();
+        if (remaining.get(remaining.size() - 1).segment() == before.number()) {
+            Repair.mark(directory); // a vote may be lost
+            Segment next =
+                    standIn(
+                            newest,
+                            before.number() + 1,
+                            lastIndex + 1,
+                            ballot,
+                            Math.min(committedIndex, lastIndex));
+            Path copy = directory.resolve(JournalDirectory.COPYING);
+            SegmentCopy.writeEmpty(next, copy);
+            DurableFiles.move(copy, JournalDirectory.fileOf(directory, next.cycle()));
+        }
+    }
+
+    /**
+     * The first entry whose position in its file changes if this gap is {@linkplain #fill filled}.
+     */
+    public long firstIndexMovedBy(Gap gap) {
+        return segments.stream()
+                .filter(segment -> segment.start().number() >= gap.segment())
+                .mapToLong(segment -> segment.start().firstIndex())
+                .min()
+                .orElseThrow();
+    }
+
+    /**
+     * Writes the segments with these gaps again. Returns the dated names of the former files. Call
+     * {@link #setUnusableAside} first.
+     *
+     * @param replaced the entries of the gaps, and any others, that {@code substitutes} supplies
+     */
+    public List<Path> fill(
+            List<Gap> filled,
+            List<EntryRange> replaced,
+            LongFunction<Entry> substitutes,
+            Instant now)
+            throws IOException {
+        List<Path> kept = new ArrayList<>();
+        // Newest first: after a crash, a range that is replaced in part still begins with its gap.
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            Segment segment = segments.get(i);
+            long first = segment.start().firstIndex();
+            boolean isNewest = i + 1 == segments.size();
+            long end = isNewest ? Long.MAX_VALUE : segments.get(i + 1).start().firstIndex();
+            if (filled.stream().anyMatch(gap -> isPartOf(gap, segment))
+                    || replaced.stream().anyMatch(r -> r.first() < end && r.last() >= first)) {
+                if (isNewest) {
+                    Repair.mark(directory); // a vote may be lost
+                }
+                Path copy = directory.resolve(JournalDirectory.COPYING);
+                SegmentCopy.write(segment, end, replaced, substitutes, copy);
+                Path file = JournalDirectory.fileOf(directory, segment.cycle());
+                Repair.exchange(file, copy, now).ifPresent(kept::add);
+            }
+        }
+        DurableFiles.sync(directory);
+        return kept;
+    }
+
+    private static boolean isPartOf(Gap gap, Segment segment) {
+        return gap.kind() == Damage.Kind.MISSING
+                ? !segment.exists() && segment.start().firstIndex() == gap.first()
+                : segment.start().number() == gap.segment();
+    }
+}
