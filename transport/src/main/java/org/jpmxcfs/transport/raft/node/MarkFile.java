@@ -13,6 +13,7 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.Journal;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.log.util.Invariants;
 import org.jpmxcfs.transport.raft.core.LogOutline;
 
 /**
@@ -184,12 +185,27 @@ public final class MarkFile {
      * after the entries that are lost. It may end before it has moved the mark.
      */
     private void moveBehindLostEntries(long lostIndex, long stateIndex) throws IOException {
-        LogOutline outline = content.outline();
-        if (lostIndex > content.mark().index()
-                && lostIndex <= stateIndex
-                && outline != null
-                && lostIndex <= outline.index()) {
-            moveTo(outline.markAt(lostIndex));
+        if (lostIndex <= stateIndex && lostIndex <= outlinedIndex()) {
+            giveUpTo(lostIndex);
+        }
+    }
+
+    /** The last entry that a start need not read, since mark or outline stand for it. */
+    public synchronized long outlinedIndex() {
+        return outline().map(LogOutline::index).orElse(content.mark().index());
+    }
+
+    /**
+     * Ensures that no member is sent the entries up to this one, at most {@link #outlinedIndex}.
+     */
+    public synchronized void giveUpTo(long index) throws IOException {
+        Invariants.check(
+                index <= outlinedIndex(),
+                "entry %d follows the outline, which ends at %d",
+                index,
+                outlinedIndex());
+        if (index > content.mark().index()) {
+            moveTo(content.outline().markAt(index));
         }
     }
 
