@@ -289,8 +289,8 @@ class DbCommandTest {
         CommandRun after = CommandRun.of(check);
 
         // then
-        String taken = "next start: takes the tree of config.db, and newer changes";
-        assertTrue(before.out().contains(taken), before::toString);
+        String mismatch = "next start: refused: the journal, with entries 1 to 12, does not match";
+        assertTrue(before.out().contains(mismatch), before::toString);
         String refused = "next start: refused: " + node.resolve("cluster") + ": this node has";
         assertTrue(after.out().contains(refused), after::toString);
     }

@@ -50,6 +50,7 @@ public record DataDirectory(Path path) {
                 path.resolve("config.db-wal"),
                 database(),
                 fingerprint(),
+                reached(),
                 journal(),
                 base());
     }
@@ -98,6 +99,25 @@ public record DataDirectory(Path path) {
     /** What the database was when it was last closed here. */
     public Path fingerprint() {
         return path.resolve(".written");
+    }
+
+    /** The newest entry that the database has held; see {@link DatabaseFingerprint}. */
+    public Path reached() {
+        return path.resolve(".reached");
+    }
+
+    /** A database that is about to replace {@link #database}. */
+    Path rebuilt() {
+        return path.resolve("config.db.rebuilt");
+    }
+
+    /** Names the journal if its first entry follows the empty tree. */
+    Path emptyStart() {
+        return journal().resolve(".began-empty");
+    }
+
+    Path lossNote() {
+        return path.resolve("recovery-loss");
     }
 
     public Path syslogPosition() {

@@ -3,10 +3,14 @@ package org.jpmxcfs.fuse.data;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.OrphanedWal;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -19,6 +23,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The file has one line: whether the database was closed cleanly, the journal that continues it,
  * an entry that it held at least, and its time and size, 0 unless it was closed.
+ *
+ * <p>A backup of the directory brings an older record with it. So the entry is also the name of an
+ * empty file, {@code .reached/JOURNAL.INDEX}: unpacking a backup adds a file there, and removes
+ * none.
  */
 final class DatabaseFingerprint {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseFingerprint.class);
@@ -27,10 +35,12 @@ final class DatabaseFingerprint {
 
     private final Path file;
     private final Path database;
+    private final Path reached;
 
     DatabaseFingerprint(DataDirectory data) {
         file = data.fingerprint();
         database = data.database();
+        reached = data.reached();
     }
 
     enum Trace {
@@ -62,6 +72,44 @@ final class DatabaseFingerprint {
         return isOfJournal ? Long.parseLong(line.get(2)) : -1;
     }
 
+    /** Whether the record says that the database was closed cleanly, beside this journal. */
+    boolean isClosed(UUID journal) {
+        return read().containsAll(List.of(CLOSED, journal.toString()));
+    }
+
+    /** As {@link #appliedIndex}, but not taken back by a backup that was unpacked here. */
+    long reachedIndex(UUID journal) {
+        String prefix = journal + ".";
+        return reachedNames().stream()
+                .filter(name -> name.matches(Pattern.quote(prefix) + "\\d{1,18}"))
+                .mapToLong(name -> Long.parseLong(name.substring(prefix.length())))
+                .max()
+                .orElse(-1);
+    }
+
+    private List<String> reachedNames() {
+        String[] names = reached.toFile().list();
+        return names == null ? List.of() : List.of(names);
+    }
+
+    private void markReached(UUID journal, long index) throws IOException {
+        // A higher index that returned after a power failure would make the database an older copy.
+        boolean isLowered = reachedIndex(journal) > index;
+        Path marker = reached.resolve(journal + "." + index);
+        for (String name : reachedNames()) {
+            Files.move(reached.resolve(name), marker, StandardCopyOption.ATOMIC_MOVE);
+        }
+        if (Files.notExists(reached)) {
+            Files.createDirectory(reached, FileTree.OWNER_ONLY);
+        }
+        if (Files.notExists(marker)) {
+            Files.createFile(marker, FileTree.OWNER_FILE);
+        }
+        if (isLowered) {
+            DurableFiles.sync(reached);
+        }
+    }
+
     /** The words of the file; none if it is missing or damaged. */
     private List<String> read() {
         try {
@@ -88,6 +136,7 @@ final class DatabaseFingerprint {
     /** Records how far the open database has come: an older copy is known by that. */
     void recordReached(UUID journal, long appliedIndex) {
         try {
+            markReached(journal, appliedIndex); // first, as it needs no space
             write(openLine(journal, appliedIndex));
         } catch (IOException e) {
             LOG.debug("{} cannot be written", file, e);
@@ -102,6 +151,7 @@ final class DatabaseFingerprint {
     void recordClosed() throws IOException {
         DatabasePosition position = hasLog() ? DatabasePosition.NONE : position();
         if (position.journalId().isPresent()) {
+            recordReached(position.journalId().get(), position.appliedIndex());
             write(
                     closedLine(
                             position.journalId().get().toString(),

@@ -18,20 +18,20 @@ public enum DatabaseVerdict {
     enum Continuation {
         /** There is no journal, or one without an entry. */
         NO_JOURNAL,
-        /** Its next entry follows on the database. */
+        /** It is the database's journal. */
         NEXT,
-        /** Its next entry follows on the database, which has held later entries before. */
+        /** It is the database's journal, and the node has had a newer database. */
         OLDER_COPY,
         /** An administrator has put the database of another node in place. */
         OF_ANOTHER_NODE,
-        /** It does not follow on the database, for an unknown reason. */
+        /** It is not the journal of this Raft member's database. */
         UNRELATED
     }
 
     /** The table of {@code docs/internals/start-up.md}. */
     static DatabaseVerdict of(Trace trace, Kind written, Continuation journal) {
-        if (trace == Trace.UNTOUCHED) {
-            return USABLE;
+        if (trace == Trace.UNTOUCHED && (written == Kind.EDITED || written == Kind.BAD_ROWS)) {
+            return DAMAGED; // no program has written it
         }
         return switch (written) {
             case MISSING -> MISSING;

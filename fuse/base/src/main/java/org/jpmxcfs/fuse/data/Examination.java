@@ -1,128 +1,395 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
+import org.jpmxcfs.fuse.data.DataFacts.RaftMember;
+import org.jpmxcfs.fuse.data.DataVerdict.Action;
 import org.jpmxcfs.fuse.data.DatabaseFingerprint.Trace;
 import org.jpmxcfs.fuse.data.DatabaseVerdict.Continuation;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.data.StartFacts.Stored;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.JournalException;
-import org.jpmxcfs.log.chronicle.ChronicleJournal;
-import org.jpmxcfs.log.chronicle.JournalSummary;
+import org.jpmxcfs.log.audit.AuditChain;
+import org.jpmxcfs.log.chronicle.JournalConfig;
+import org.jpmxcfs.log.chronicle.JournalInventory;
+import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.Bridge;
 import org.jpmxcfs.materializer.history.ProgressListener;
-import org.jpmxcfs.materializer.history.Replayer;
-import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
+import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.TreeLoader;
+import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out what a locked data directory holds before a start. It changes no tree. */
+/** Collects the {@link DataFacts} of a locked data directory. It changes no tree. */
 public final class Examination {
     private static final Logger LOG = LoggerFactory.getLogger(Examination.class);
+
+    /** A start leaves older gaps to a repair: bridging one replays all entries after it. */
+    private static final long BRIDGED_AT_START = 500_000;
 
     /** Databases whose verdict does not depend on the journal. */
     private static final Set<Kind> WITHOUT_TREE =
             EnumSet.of(Kind.MISSING, Kind.UNREADABLE, Kind.FOREIGN, Kind.NEWER);
 
+    /** How much is read. */
+    public enum Depth {
+        /** What a start must know before it opens the database. */
+        START,
+        /** Also what a start would find after that. */
+        PREDICTION,
+        /** Also every entry of the journal. */
+        WHOLE
+    }
+
     private final DataDirectory data;
     private final DatabaseFingerprint fingerprint;
-    private final JournalSurvey survey;
-    private final Path scratch;
-    private DatabaseOrigin found; // null if the database is untouched
+    private final JournalConfig journalConfig;
+    private final ProgressListener progress;
 
-    /** Uses the file {@code scratch} for a copy of the database. */
+    // What the caller knows about the database, in place of what its files show.
+    private Optional<DatabaseVerdict> imposed = Optional.empty();
+
+    // As the last examination has found them.
+    private Optional<RaftMember> member;
+    private DatabaseOrigin found;
+    private JournalSurvey survey; // null if the journal's directory cannot be read
+    private String obstacle;
+    private List<Bridge> bridges;
+    private DataVerdict verdict;
+
     Examination(
             DataDirectory data,
             DatabaseFingerprint fingerprint,
-            JournalSurvey survey,
-            Path scratch) {
+            JournalConfig journalConfig,
+            ProgressListener progress) {
         this.data = data;
         this.fingerprint = fingerprint;
-        this.survey = survey;
-        this.scratch = scratch;
+        this.journalConfig = journalConfig;
+        this.progress = progress;
     }
 
-    /** Where the database comes from, as {@link #examine} has found; null if it is untouched. */
+    JournalConfig journalConfig() {
+        return journalConfig;
+    }
+
     DatabaseOrigin origin() {
         return found;
+    }
+
+    JournalSurvey survey() {
+        return survey;
+    }
+
+    DataVerdict verdict() {
+        return verdict;
+    }
+
+    List<Bridge> bridges() {
+        return bridges;
+    }
+
+    List<EntryRange> replaced() {
+        return bridges.stream()
+                .map(bridge -> new EntryRange(bridge.firstIndex(), bridge.lastIndex()))
+                .toList();
+    }
+
+    /** The verdict in words. Use it before the journal changes. */
+    public DataReport report() {
+        return new DataReport(verdict, data, obstacle, replaced(), index -> survey.timeOf(index));
     }
 
     /** Finds out what {@link StartDecision} needs, see {@link StartFacts}. */
     public StartFacts find(String nodeName, Engine engine, Conf host, Optional<String> ownCluster)
             throws IOException {
-        Stored stored = examine();
-        // Reading the journal takes long; a node that joins does not need it.
-        boolean isTreeNeeded =
-                stored.database() == DatabaseVerdict.MISSING
-                        && (ownCluster.isPresent() || !host.namesOthers(nodeName));
-        return new StartFacts(
-                nodeName,
-                engine,
-                stored,
-                isTreeNeeded ? storedConf(stored) : Conf.UNREAD,
-                host,
-                ownCluster);
+        Optional<MarkFile> marks =
+                ownCluster.isPresent() ? Optional.of(MarkFile.open(data.mark())) : Optional.empty();
+        Stored stored = examine(marks, Depth.START);
+        Conf tree = stored.database() == DatabaseVerdict.MISSING ? storedConf() : Conf.UNREAD;
+        return new StartFacts(nodeName, engine, stored, tree, host, ownCluster);
     }
 
-    /** Determines what the data directory holds, and deletes an orphaned write-ahead log. */
-    public Stored examine() throws IOException {
-        boolean hasJournal = ReadOnlyJournal.isIn(data.journal());
+    /**
+     * Determines what the data directory holds, and deletes an orphaned write-ahead log. If the
+     * database cannot be used, this leaves the journal's tree in {@link DataDirectory#rebuilt}.
+     *
+     * @param marks of a member of a Raft cluster; empty to serve alone
+     */
+    public Stored examine(Optional<MarkFile> marks, Depth depth) throws IOException {
+        Backups.discard(data.rebuilt()); // a start that was killed may have left it
         fingerprint.discardOrphanedWal();
-        DatabaseVerdict database = judge();
+        imposed = Optional.empty();
+        judge(marks, depth);
+        return stored();
+    }
+
+    /**
+     * Examines the directory, and takes the rows of its database for intended, whoever wrote them.
+     */
+    void examineAsEdited() throws IOException {
+        DatabaseReader.openEdited(data.database()).close(); // refuses a file without a tree
+        Backups.discard(data.rebuilt());
+        imposed = Optional.of(DatabaseVerdict.CHANGED);
+        judge(Optional.empty(), Depth.START);
+    }
+
+    /** Examines the directory again after a repair of the journal. */
+    void repeat(Optional<MarkFile> marks) throws IOException {
+        judge(marks, Depth.START);
+    }
+
+    /** Examines the directory again after its database has turned out to be damaged. */
+    void repeatWithoutDatabase(Optional<MarkFile> marks) throws IOException {
+        Backups.discard(data.rebuilt());
+        imposed = Optional.of(DatabaseVerdict.DAMAGED);
+        judge(marks, Depth.START);
+    }
+
+    private Stored stored() {
+        DatabaseVerdict database = verdict.facts().database();
+        JournalInventory journal = verdict.facts().journal();
         // A first start that was killed may have left a journal without an entry.
-        if (!hasJournal || (database == DatabaseVerdict.MISSING && isJournalEmpty())) {
-            return new Stored(
-                    database, StartFacts.Journal.MISSING, data.journal() + " holds no journal");
+        boolean isEmpty =
+                survey != null
+                        && journal.gaps().isEmpty()
+                        && journal.lastIndex() == 0
+                        && verdict.facts().evidence().syncedIndex() == 0;
+        if (isEmpty
+                && database == DatabaseVerdict.MISSING
+                && member.map(RaftMember::markIndex).orElse(0L) == 0) {
+            return new Stored(database, StartFacts.Journal.MISSING, "");
         }
-        boolean isNeeded =
-                database == DatabaseVerdict.MISSING || database == DatabaseVerdict.DAMAGED;
-        String fault = isNeeded ? survey.faultOfRebuild() : "";
+        boolean isWhole = verdict.keepsJournal() && verdict.action() != Action.AWAIT_REPAIR;
         return new Stored(
                 database,
-                fault.isEmpty() ? StartFacts.Journal.WHOLE : StartFacts.Journal.DAMAGED,
-                fault);
+                isWhole ? StartFacts.Journal.WHOLE : StartFacts.Journal.DAMAGED,
+                report().refusal().orElse(""));
     }
 
-    private boolean isJournalEmpty() throws IOException {
-        // As if a database held all entries, so that only the newest segment is read.
-        JournalSummary journal = ChronicleJournal.summarize(survey.config(Long.MAX_VALUE - 1));
-        return journal.damage().isEmpty() && journal.lastIndex() == 0;
-    }
-
-    private DatabaseVerdict judge() throws IOException {
-        Trace trace = fingerprint.trace();
-        if (trace == Trace.UNTOUCHED) {
-            return DatabaseVerdict.USABLE;
+    private void judge(Optional<MarkFile> marks, Depth depth) throws IOException {
+        found = readOrigin();
+        member = marks.map(file -> RaftMember.of(file, found.position().appliedIndex()));
+        obstacle = "";
+        bridges = List.of();
+        try {
+            survey = new JournalSurvey(data, journalConfig, found.position(), member, progress);
+            survey.checkAfter(JournalSurvey.NEWEST_ONLY);
+        } catch (JournalException e) {
+            judgeWithoutJournal(e);
+            return;
         }
-        found = DatabaseOrigin.of(data.database());
-        // Reading the journal takes long, and it may be unreadable, too.
-        boolean isJournalNeeded = !WITHOUT_TREE.contains(found.kind());
-        Continuation journal = isJournalNeeded ? continuation() : Continuation.NO_JOURNAL;
+        DataFacts facts = collect(depth);
+        verdict = DataVerdict.of(facts);
+        if (!verdict.openGaps().isEmpty()
+                && facts.coveredIndex().isPresent()
+                && !verdict.isDatabaseAhead()) {
+            verdict = DataVerdict.of(facts.withFilled(bridge(depth)));
+        }
+    }
+
+    /** A node that has no tree may still get one from its cluster. */
+    private void judgeWithoutJournal(JournalException cause) throws JournalException {
+        DatabaseVerdict database =
+                DatabaseVerdict.of(fingerprint.trace(), found.kind(), Continuation.NO_JOURNAL);
+        if (database == DatabaseVerdict.USABLE
+                || cause.reason() == JournalException.Reason.FOREIGN) {
+            throw cause;
+        }
+        survey = null;
+        obstacle = cause.getMessage();
+        OptionalLong none = OptionalLong.empty();
+        verdict =
+                DataVerdict.of(
+                        new DataFacts(
+                                database,
+                                none,
+                                JournalInventory.NONE,
+                                none,
+                                List.of(),
+                                DataFacts.Evidence.NONE,
+                                member));
+    }
+
+    private DataFacts collect(Depth depth) throws IOException {
+        Continuation continuation =
+                WITHOUT_TREE.contains(found.kind()) ? Continuation.NO_JOURNAL : continuation();
+        DatabaseVerdict database =
+                imposed.isPresent() ? imposed.get() : judgeDatabase(continuation, depth);
+        OptionalLong databaseIndex = databaseIndex(database, continuation);
+        OptionalLong rebuiltIndex = OptionalLong.empty();
+        if (database == DatabaseVerdict.USABLE) {
+            survey.checkAfter(databaseIndex.orElse(JournalSurvey.NEWEST_ONLY));
+        } else {
+            rebuiltIndex = survey.rebuild(DataVerdict.finalIndex(survey.inventory(), member));
+            obstacle = survey.fault();
+            survey.checkAfter(rebuiltIndex.orElse(JournalSurvey.NEWEST_ONLY));
+        }
+        if (depth == Depth.WHOLE) {
+            survey.checkAfter(-1);
+        } else if (depth == Depth.PREDICTION && member.isPresent()) {
+            survey.checkAfter(member.get().outlinedIndex() - 1);
+        }
+        DataFacts.Evidence evidence =
+                survey.files()
+                        .journal()
+                        .map(id -> evidence(id, database))
+                        .orElse(DataFacts.Evidence.NONE);
+        return new DataFacts(
+                database,
+                databaseIndex,
+                survey.inventory(),
+                rebuiltIndex,
+                List.of(),
+                evidence,
+                member);
+    }
+
+    private DataFacts.Evidence evidence(UUID journal, DatabaseVerdict database) {
+        long synced =
+                Math.max(
+                        0,
+                        Math.max(
+                                fingerprint.appliedIndex(journal),
+                                fingerprint.reachedIndex(journal)));
+        boolean isStopped = fingerprint.isClosed(journal);
+        if (member.isEmpty() && !(isStopped && database == DatabaseVerdict.USABLE)) {
+            try {
+                synced = Math.max(synced, AuditChain.lastIndexIn(data.journal(), journal));
+            } catch (IOException e) {
+                LOG.debug("the hash chain says nothing about the journal's end", e);
+            }
+        }
+        return new DataFacts.Evidence(synced, isStopped);
+    }
+
+    /** Finds substitutes for the entries of covered gaps, and returns the gaps that they fill. */
+    private List<Gap> bridge(Depth depth) {
+        List<Gap> gaps = verdict.openGaps();
+        if (depth != Depth.WHOLE && verdict.journalEnd() - gaps.get(0).first() > BRIDGED_AT_START) {
+            return List.of();
+        }
+        boolean isUsable = verdict.facts().database() == DatabaseVerdict.USABLE;
+        // After its outline, a member takes terms and members from the entries themselves.
+        long lastMax = member.map(RaftMember::outlinedIndex).orElse(Long.MAX_VALUE);
+        Optional<List<Bridge>> planned =
+                survey.bridge(gaps, isUsable ? data.database() : data.rebuilt())
+                        .filter(
+                                all ->
+                                        all.stream()
+                                                .allMatch(bridge -> bridge.lastIndex() <= lastMax));
+        bridges = planned.orElse(List.of());
+        return planned.isPresent() ? gaps : List.of();
+    }
+
+    // --- the database ---------------------------------------------------------------------------
+
+    /** The rows of an untouched database are checked when they are read, not in advance. */
+    private DatabaseOrigin readOrigin() throws IOException {
+        if (fingerprint.trace() != Trace.UNTOUCHED) {
+            return DatabaseOrigin.of(data.database());
+        }
+        DatabasePosition position = JournalBase.positionOf(data.database());
+        boolean isAsRecorded =
+                position.journalId()
+                        .filter(id -> fingerprint.appliedIndex(id) == position.appliedIndex())
+                        .isPresent();
+        return isAsRecorded
+                ? new DatabaseOrigin(Kind.OURS, position)
+                : new DatabaseOrigin(Kind.UNREADABLE, DatabasePosition.NONE);
+    }
+
+    private DatabaseVerdict judgeDatabase(Continuation journal, Depth depth) throws IOException {
+        Trace trace = fingerprint.trace();
+        boolean isImported =
+                journal != Continuation.NEXT
+                        || found.position().appliedIndex() > survey.inventory().lastIndex();
+        if (trace == Trace.UNTOUCHED
+                && found.kind() == Kind.OURS
+                && isImported
+                && journal != Continuation.NO_JOURNAL) {
+            found = DatabaseOrigin.of(data.database());
+        }
         if (trace == Trace.UNKNOWN
                 && found.kind() == Kind.EDITED
                 && journal == Continuation.NEXT
                 && hasBadRowsOnly()) {
             found = new DatabaseOrigin(Kind.BAD_ROWS, found.position());
         }
-        return DatabaseVerdict.of(trace, found.kind(), journal);
+        DatabaseVerdict database = DatabaseVerdict.of(trace, found.kind(), journal);
+        if (database != DatabaseVerdict.USABLE) {
+            return database;
+        }
+        try {
+            requireJournalOfDatabase();
+            if (found.kind() != Kind.PMXCFS
+                    && (found.kind() != Kind.OURS || depth != Depth.START)) {
+                try (SqliteStore store = SqliteStore.open(data.database())) {
+                    store.load(new TreeLoader());
+                }
+            }
+        } catch (StoreException e) {
+            if (e.reason() == StoreException.Reason.DAMAGED) {
+
+                return DatabaseVerdict.DAMAGED;
+            }
+            obstacle =
+                    (member.isPresent() ? e.withoutImport(DataReport.remedyOfMember(data)) : e)
+                            .getMessage();
+        }
+        return database;
+    }
+
+    /** A database alone is a valid state. With a base, the journal may be on a missing disk. */
+    private void requireJournalOfDatabase() throws IOException {
+        if (survey.inventory().isAbsent()
+                && found.position().journalId().isPresent()
+                && (Files.exists(data.base()) || ReadOnlyJournal.isIn(data.journal()))) {
+            throw new StoreException(
+                    StoreException.Reason.MISMATCH,
+                    "%s holds no journal, but %s continues one up to entry %d"
+                            .formatted(
+                                    data.journal(),
+                                    data.database(),
+                                    found.position().appliedIndex()),
+                    "put it back, or continue from the database alone by "
+                            + Backups.importCommand(data.database(), data.database()),
+                    null);
+        }
+    }
+
+    private OptionalLong databaseIndex(DatabaseVerdict database, Continuation journal)
+            throws IOException {
+        boolean isRelated = journal != Continuation.UNRELATED || member.orElseThrow().isReplacing();
+        if (database == DatabaseVerdict.USABLE && obstacle.isEmpty() && isRelated) {
+            return OptionalLong.of(found.position().appliedIndex());
+        }
+        boolean isBackup =
+                database == DatabaseVerdict.CHANGED
+                        && journal == Continuation.OLDER_COPY
+                        && found.kind() == Kind.OURS
+                        && member.isEmpty();
+        return isBackup ? OptionalLong.of(endOfBackup()) : OptionalLong.empty();
     }
 
     /**
@@ -136,7 +403,7 @@ public final class Examination {
             Tree present = reader.loadEdited(leftOut);
             long index = found.position().appliedIndex();
             return leftOut.isEmpty()
-                    && treeAt(data.base(), index, then -> hasBadRowsOnly(then, present));
+                    && survey.readTree(data.base(), index, then -> hasBadRowsOnly(then, present));
         } catch (IOException | RuntimeException e) {
             LOG.debug("{}: its rows cannot be compared with the journal", data.database(), e);
             return false;
@@ -166,62 +433,84 @@ public final class Examination {
     }
 
     private Continuation continuation() throws IOException {
-        if (!ReadOnlyJournal.isIn(data.journal())) {
-            return Continuation.NO_JOURNAL;
-        }
-        DatabasePosition reached = found.position();
-        JournalSummary journal = ChronicleJournal.summarize(survey.config(reached.appliedIndex()));
+        JournalInventory journal = survey.inventory();
         if (journal.journal().isEmpty()) {
             return Continuation.NO_JOURNAL;
         }
         UUID id = journal.journal().get();
-        if (!reached.follows(id)) {
-            // A member of a cluster of this program's own gets such files by snapshots.
-            return reached.journalId().isPresent() && !NodeState.isMember(data)
-                    ? Continuation.OF_ANOTHER_NODE
-                    : Continuation.UNRELATED;
+        DatabasePosition position = found.position();
+        long index = position.appliedIndex();
+        if (!position.follows(id)) {
+            if (isFirstStart(position, journal)) {
+                return Continuation.NEXT;
+            }
+            return member.isPresent() ? Continuation.UNRELATED : Continuation.OF_ANOTHER_NODE;
         }
-        if (reached.appliedIndex() > journal.lastIndex()) {
-            return Continuation.UNRELATED;
-        }
-        return reached.appliedIndex() < fingerprint.appliedIndex(id)
-                ? Continuation.OLDER_COPY
-                : Continuation.NEXT;
+        // A database that merely lags has all entries that it was ever recorded to hold.
+        long reached =
+                member.isPresent()
+                        ? index
+                        : Math.max(fingerprint.reachedIndex(id), journal.firstIndex() - 1);
+        boolean isOlder =
+                index < fingerprint.appliedIndex(id)
+                        || (index < reached && endOfBackup() < reached);
+        return isOlder ? Continuation.OLDER_COPY : Continuation.NEXT;
+    }
+
+    /** Whether a start has begun the journal, and was killed before the database recorded that. */
+    private static boolean isFirstStart(DatabasePosition position, JournalInventory journal) {
+        boolean isUntouched =
+                position.appliedIndex() == 0
+                        && position.treeVersion() == SqliteStore.UNTOUCHED_VERSION;
+        return position.journalId().isEmpty()
+                && journal.firstIndex() == position.appliedIndex() + 1
+                && (isUntouched || journal.lastIndex() < journal.firstIndex());
+    }
+
+    /** The last entry of the backup that the database is part of; its own if it came back alone. */
+    private long endOfBackup() throws IOException {
+        long index = found.position().appliedIndex();
+        boolean isAlone =
+                fingerprint.appliedIndex(found.position().journalId().orElseThrow()) > index;
+        return isAlone || index + 1 < survey.inventory().firstIndex()
+                ? index
+                : survey.files().endOfBackup(index);
+    }
+
+    /** Whether a database that lags may instead be a backup that has left no sign. */
+    boolean mayBeBackup() {
+        JournalInventory journal = verdict.facts().journal();
+        long index = found.position().appliedIndex();
+        return member.isEmpty()
+                && index < journal.lastIndex()
+                && journal.journal()
+                        .map(fingerprint::reachedIndex)
+                        .filter(reached -> journal.isStopped() || reached < 0 || reached > index)
+                        .isPresent();
     }
 
     /** The {@code corosync.conf} of the tree that a start would begin with. */
-    public Conf storedConf(Stored stored) throws IOException {
-        boolean hasJournal = stored.journal() == StartFacts.Journal.WHOLE;
-        if (stored.database() == DatabaseVerdict.USABLE && hasJournal) {
-            try {
-                Backups.copyWhole(data.database(), scratch);
-                return treeAt(scratch, Long.MAX_VALUE, Conf::in);
-            } catch (UserException | JournalException damaged) {
-                // The database has all entries, or the start is refused.
-            } finally {
-                Backups.discard(scratch);
-            }
-        }
-        if (stored.database() == DatabaseVerdict.USABLE
-                || stored.database() == DatabaseVerdict.CHANGED) {
-            try (DatabaseReader tree = DatabaseReader.openEdited(data.database())) {
-                return Conf.in(tree.loadEdited(new ArrayList<>()));
-            }
-        }
-        return hasJournal ? treeAt(data.base(), Long.MAX_VALUE, Conf::in) : Conf.NONE;
+    public Conf storedConf() throws IOException {
+        return switch (verdict.action()) {
+            case CONTINUE -> confAfterReplay();
+            case IMPORT, BEGIN_JOURNAL -> confIn(data.database());
+            case REBUILD -> confIn(data.rebuilt());
+            case REJOIN, AWAIT_REPAIR, REFUSE -> Conf.NONE;
+        };
     }
 
-    /** Reads the tree as of an entry of the journal, or of its last one. */
-    private <T> T treeAt(Path base, long index, Function<Tree, T> read) throws IOException {
-        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal());
-                Timeline past =
-                        Timeline.open(
-                                journal.snapshot(),
-                                journal.id(),
-                                base,
-                                HistoryIndex.in(data.journal()));
-                Replayer then = past.at(Math.min(index, past.lastIndex()), ProgressListener.NONE)) {
-            return read.apply(then.tree());
+    private Conf confAfterReplay() throws IOException {
+        long served = verdict.servedIndex().orElseThrow();
+        if (served == found.position().appliedIndex()) {
+            return confIn(data.database());
+        }
+        Backups.copyWhole(data.database(), data.rebuilt());
+        return survey.readTree(data.rebuilt(), served, Conf::in);
+    }
+
+    private static Conf confIn(Path database) throws IOException {
+        try (DatabaseReader tree = DatabaseReader.openEdited(database)) {
+            return Conf.in(tree.loadEdited(new ArrayList<>()));
         }
     }
 }

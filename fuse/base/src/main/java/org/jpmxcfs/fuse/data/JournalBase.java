@@ -1,20 +1,93 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.sqlite.StoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The state that the journal begins with. Without it neither can be replayed. */
-final class JournalBase {
+/**
+ * The state that the journal begins with. Without it neither can be replayed.
+ *
+ * @param file its database; one that does not exist stands for the empty tree
+ * @param index its last entry
+ */
+record JournalBase(Path file, long index) {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalBase.class);
     private static final String OF_ANOTHER = "of another journal";
 
-    private JournalBase() {}
+    /** The base of a journal, given the position of {@code base.db}. */
+    static Optional<JournalBase> of(
+            DataDirectory data, DatabasePosition stored, UUID journal, boolean hasFirstEntry) {
+        if (stored.follows(journal)) {
+            return Optional.of(new JournalBase(data.base(), stored.appliedIndex()));
+        }
+        return hasFirstEntry && beganEmpty(data, journal)
+                ? Optional.of(new JournalBase(data.journal().resolve(".no-base"), 0))
+                : Optional.empty();
+    }
+
+    /** Entry 1 does not show that: it may also follow a tree that was taken over from pmxcfs. */
+    private static boolean beganEmpty(DataDirectory data, UUID journal) {
+        try {
+            return Files.readString(data.emptyStart()).equals(journal.toString());
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Why {@link #of} has found none. */
+    static String absence(DataDirectory data) {
+        return "%s, the tree that the journal begins with, is %s, and that tree is not known to have been empty"
+                .formatted(
+                        data.base(),
+                        Files.exists(data.base()) ? "damaged or " + OF_ANOTHER : "missing");
+    }
+
+    /** The position of a database; none if it is missing or damaged. */
+    static DatabasePosition positionOf(Path database) throws StoreException {
+        try {
+            return DatabasePosition.of(database).orElse(DatabasePosition.NONE);
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.DAMAGED) {
+                throw e;
+            }
+            return DatabasePosition.NONE;
+        }
+    }
+
+    /** Records it if the base is the empty tree, so that the journal can be replayed without it. */
+    static void noteIfEmpty(DataDirectory data, ChronicleJournal journal) {
+        if (journal.firstIndex() > 1 || beganEmpty(data, journal.id())) {
+            return;
+        }
+        try {
+            DatabasePosition base = positionOf(data.base());
+            if (base.follows(journal.id())
+                    && base.appliedIndex() == 0
+                    && base.treeVersion() == SqliteStore.UNTOUCHED_VERSION) {
+                DurableFiles.replace(
+                        data.emptyStart(),
+                        journal.id().toString().getBytes(StandardCharsets.US_ASCII));
+            }
+        } catch (IOException e) {
+            LOG.debug("{} cannot be written", data.emptyStart(), e);
+        }
+    }
 
     /** Writes a new base if the old one does not fit the journal; returns what that loses. */
     static Optional<String> renew(
@@ -35,6 +108,14 @@ final class JournalBase {
         Optional<Path> kept =
                 isKept ? DatedCopy.put(data.base(), clock.instant()) : Optional.empty();
         try {
+            if (!isNew && journal.firstIndex() == 1 && beganEmpty(data, journal.id())) {
+                try (Timeline past = Timeline.open(journal, journal.id(), data.base(), null)) {
+                    past.rebuild(data.base(), 0, List.of(), ProgressListener.NONE);
+                }
+                return Optional.of(
+                        "%s, the tree that the journal begins with, was %s. That tree was empty, so the file was written again."
+                                .formatted(data.base(), trouble));
+            }
             materializer.copyTo(data.base());
         } catch (StoreException e) {
             if (isNew || e.reason() != StoreException.Reason.FULL) {

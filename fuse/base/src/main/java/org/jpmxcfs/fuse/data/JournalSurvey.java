@@ -1,83 +1,281 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.DataFacts.RaftMember;
+import org.jpmxcfs.log.EntryRange;
+import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
-import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
-import org.jpmxcfs.log.chronicle.JournalSummary;
-import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.chronicle.JournalFiles;
+import org.jpmxcfs.log.chronicle.JournalInventory;
+import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
+import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.history.Bridge;
+import org.jpmxcfs.materializer.history.BridgePlanner;
+import org.jpmxcfs.materializer.history.DatabaseRebuild;
+import org.jpmxcfs.materializer.history.HistoryIndex;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Replayer;
+import org.jpmxcfs.materializer.history.Timeline;
+import org.jpmxcfs.materializer.sqlite.Backups;
+import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.StoreException;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Reads the journal of a locked data directory at a start. That takes long, so it keeps the result.
- */
+/** Finds out what the journal of a data directory can give. It writes only a scratch database. */
 final class JournalSurvey {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalSurvey.class);
+
+    /** As if a database held all entries, so that only the newest segment is read. */
+    static final long NEWEST_ONLY = Long.MAX_VALUE - 1;
+
     private final DataDirectory data;
-    private final StorageSettings settings;
-    private final String bootId;
-    private JournalSummary checked; // null unless the journal was read and not opened since
+    private final JournalConfig config;
+    private final ProgressListener progress;
+    private final JournalFiles files;
+    private final Optional<JournalBase> base;
+    private final long baseIndex;
+    private JournalInventory inventory = JournalInventory.NONE;
+    private long checkedAfter = Long.MAX_VALUE;
+    private String fault = "";
 
-    JournalSurvey(DataDirectory data, StorageSettings settings, String bootId) {
+    /** The journal that continues the database counts, else that of the base, else the newest. */
+    JournalSurvey(
+            DataDirectory data,
+            JournalConfig config,
+            DatabasePosition database,
+            Optional<RaftMember> member,
+            ProgressListener progress)
+            throws IOException {
         this.data = data;
-        this.settings = settings;
-        this.bootId = bootId;
+        this.config = config;
+        this.progress = progress;
+        DatabasePosition stored = JournalBase.positionOf(data.base());
+        List<UUID> preferred =
+                Stream.of(database, stored)
+                        .flatMap(position -> position.journalId().stream())
+                        .toList();
+        files = JournalFiles.in(data.journal(), preferred);
+        base =
+                files.journal()
+                        .flatMap(id -> JournalBase.of(data, stored, id, files.hasFirstEntry()));
+        long databaseIndex =
+                files.journal().filter(database::follows).isPresent()
+                        ? database.appliedIndex()
+                        : NEWEST_ONLY;
+        baseIndex =
+                Math.min(
+                        base.map(JournalBase::index).orElse(databaseIndex),
+                        member.filter(raft -> !raft.isReplacing())
+                                .map(RaftMember::outlinedIndex)
+                                .orElse(NEWEST_ONLY));
     }
 
-    /** The settings of the journal for a database that holds all entries up to this one. */
-    JournalConfig config(long coveredIndex) throws IOException {
-        History history = settings.history().on(data);
-        return JournalConfig.of(data.journal(), bootId)
-                .withCoveredIndex(coveredIndex)
-                .withDelayMillis((int) settings.syncWindow().toMillis())
-                .withSegments(history.segmentMillis(), history.segmentBytes());
+    JournalFiles files() {
+        return files;
     }
 
-    /** What is known of the whole journal already; otherwise it is read with these settings. */
-    JournalSummary summary(JournalConfig config) throws IOException {
-        return checked != null ? checked : ChronicleJournal.summarize(config);
+    /** What the checks so far have found. */
+    JournalInventory inventory() {
+        return inventory;
     }
 
-    /** The journal is about to change. */
-    void forget() {
-        checked = null;
+    /** Reads the entries after this one, unless that was done. */
+    JournalInventory checkAfter(long index) throws IOException {
+        if (index < checkedAfter) {
+            long first = Math.max(index, inventory.firstIndex());
+            long count = files.newestFirstIndex() - first;
+            inventory =
+                    files.check(
+                            config.withCoveredIndex(index),
+                            baseIndex,
+                            read -> {
+                                if (read >= first && read - first < count) {
+                                    progress.advance(read - first, count);
+                                }
+                            });
+            checkedAfter = Math.min(index, files.newestFirstIndex() - 1);
+        }
+        return inventory;
     }
 
-    /** Why the database cannot be rebuilt, as far as that is known; empty if it can. */
-    String faultOfRebuild() {
+    Optional<Instant> timeOf(long index) {
+        if (index < inventory.firstIndex() || index > inventory.lastIndex()) {
+            return Optional.empty();
+        }
         try {
-            checked = readWhole();
-            return "";
+            return Optional.of(Instant.ofEpochMilli(entries().entry(index, null).timeMillis()));
+        } catch (JournalException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** Reads the tree as of an entry, which is replayed from a database. */
+    <T> T readTree(Path start, long index, Function<Tree, T> read) throws IOException {
+        try (Timeline past =
+                        Timeline.open(
+                                entries(),
+                                id(),
+                                start,
+                                start.equals(data.base()) ? index() : null);
+                Replayer then = past.at(index, progress)) {
+            return read.apply(then.tree());
+        }
+    }
+
+    private EntrySource entries() {
+        return files.entries(inventory.lastIndex());
+    }
+
+    private UUID id() {
+        return files.journal().orElseThrow();
+    }
+
+    /** The directory of the history's index; null if it may describe other entries. */
+    private Path index() {
+        return files.isForked() ? null : HistoryIndex.in(data.journal());
+    }
+
+    // --- rebuilding -----------------------------------------------------------------------------
+
+    /**
+     * Writes the newest tree that can be rebuilt, up to an entry, to {@link DataDirectory#rebuilt},
+     * and returns its entry. The replay verifies what it reads, so the journal is searched for gaps
+     * only after a failure.
+     */
+    OptionalLong rebuild(long finalIndex) throws IOException {
+        if (files.journal().isEmpty()) {
+            fault = data.journal() + " holds no journal";
+            return OptionalLong.empty();
+        }
+        // A member's base may be newer than its last commit mark.
+        long index =
+                Math.min(
+                        inventory.lastIndex(),
+                        Math.max(finalIndex, base.map(JournalBase::index).orElse(0L)));
+        while (!tryRebuild(index)) {
+            OptionalLong earlier = lastEntryBeforeGap(index);
+            if (earlier.isEmpty() && base.isPresent()) {
+                checkAfter(baseIndex);
+                earlier = lastEntryBeforeGap(index);
+            }
+            if (earlier.isEmpty()) {
+                return earlier;
+            }
+            index = earlier.getAsLong();
+        }
+        fault = "";
+        return OptionalLong.of(index);
+    }
+
+    /** Why {@link #rebuild} has found no tree. */
+    String fault() {
+        return fault;
+    }
+
+    private OptionalLong lastEntryBeforeGap(long index) {
+        return inventory.gaps().stream()
+                .filter(
+                        gap ->
+                                gap.hasEntries()
+                                        && gap.first() <= index
+                                        && gap.first() > inventory.firstIndex())
+                .mapToLong(gap -> gap.first() - 1)
+                .max();
+    }
+
+    private boolean tryRebuild(long index) throws IOException {
+        DatabasePosition earlier = JournalBase.positionOf(data.rebuilt()); // from before a repair
+        if (earlier.follows(id()) && earlier.appliedIndex() == index) {
+            return true;
+        }
+        Optional<String> failure = failureOf(() -> replayFromCheckpoint(index));
+        failure.ifPresent(reason -> fault = reason);
+        // An older copy of the database can take the place of a lost base.
+        return failure.isEmpty()
+                || failureOf(() -> advanceDatabase(data.rebuilt(), index)).isEmpty();
+    }
+
+    private void replayFromCheckpoint(long index) throws IOException {
+        Path file = base.orElseThrow(() -> new UserException(JournalBase.absence(data))).file();
+        try (Timeline past = Timeline.open(entries(), id(), file, index())) {
+            long start = past.checkpointUpTo(index);
+            for (Gap gap : inventory.gaps()) {
+                if (gap.hasEntries() && gap.last() > start && gap.first() <= index) {
+                    throw new UserException(gap.sentence());
+                }
+            }
+            past.rebuild(data.rebuilt(), index, List.of(data.database()), progress);
+        }
+    }
+
+    /** Writes the tree of {@code config.db}, with the entries that follow it up to this one. */
+    void advanceDatabase(Path target, long index) throws IOException {
+        DatabaseRebuild.run(data.database(), target, entries(), id(), index, progress);
+    }
+
+    @FunctionalInterface
+    private interface Replay {
+        void run() throws IOException;
+    }
+
+    /** Returns why the files do not allow a replay. A failure of the disk is thrown instead. */
+    private static Optional<String> failureOf(Replay replay) throws IOException {
+        try {
+            replay.run();
+            return Optional.empty();
+        } catch (JournalException | UserException e) {
+            return Optional.of(e.getMessage());
+        } catch (StoreException e) {
+            return switch (e.reason()) {
+                case FULL, FAILED, BUSY -> throw e;
+                default -> Optional.of(e.fault());
+            };
+        }
+    }
+
+    // --- bridging -------------------------------------------------------------------------------
+
+    /** Substitutes for the entries of gaps that a database covers; empty if there are none. */
+    Optional<List<Bridge>> bridge(List<Gap> gaps, Path database) {
+        List<EntryRange> unreadable =
+                gaps.stream().filter(Gap::hasEntries).map(Gap::entries).toList();
+        if (unreadable.isEmpty()) {
+            return Optional.of(List.of());
+        }
+        if (base.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            if (!database.equals(data.rebuilt())) {
+                Backups.copyWhole(database, data.rebuilt()); // it may have a write-ahead log
+            }
+            long reached = DatabaseOrigin.requireIntact(data.rebuilt()).position().appliedIndex();
+            // A database ends before a transfer that is not committed.
+            return unreadable.get(unreadable.size() - 1).last() > reached
+                    ? Optional.empty()
+                    : BridgePlanner.plan(
+                            entries(),
+                            id(),
+                            base.get().file(),
+                            index(),
+                            data.rebuilt(),
+                            unreadable,
+                            progress);
         } catch (IOException e) {
-            return e.getMessage();
+            LOG.debug("the gaps of the journal cannot be bridged", e);
+            return Optional.empty();
         }
-    }
-
-    /** Throws if the last state cannot be had from base and journal. */
-    void requireRepairable() throws IOException {
-        if (checked == null) {
-            checked = readWhole();
-        }
-    }
-
-    /** Reads the whole journal. Throws if its last state cannot be had from it. */
-    private JournalSummary readWhole() throws IOException {
-        boolean hasJournal = ReadOnlyJournal.isIn(data.journal());
-        if (!hasJournal || DatabasePosition.of(data.base()).isEmpty()) {
-            throw new StoreException(
-                    StoreException.Reason.MISMATCH,
-                    hasJournal
-                            ? data.base() + " is missing"
-                            : data.journal() + " holds no journal");
-        }
-        long baseIndex = DatabasePosition.indexOf(data.base());
-        JournalSummary survey = ChronicleJournal.summarize(config(baseIndex));
-        if (survey.damage().isPresent()
-                && JournalVerdict.of(survey.damage().get(), baseIndex)
-                        != JournalVerdict.UNSYNCED_END) {
-            throw new JournalException(
-                    JournalException.Reason.DAMAGED, survey.damage().get().sentence());
-        }
-        return survey;
     }
 }

@@ -9,8 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jpmxcfs.fuse.data.Examination.Depth;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.Materializer;
@@ -24,16 +27,16 @@ import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeDifference;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.raft.node.MarkFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Carries out a {@link StartDecision}: opens the storage with the tree that it names. Damage is
- * repaired if provably nothing is lost: the database is rebuilt from base and journal. A member of
- * a cluster can instead fetch the state from the others. Replaced files are kept under dated names
- * and reported.
+ * Carries out a {@link StartDecision} and the {@link DataVerdict} behind it: repairs the journal,
+ * and opens the storage with the tree that they name. Replaced files are kept under dated names and
+ * reported.
  */
 public final class Recovery {
-    /** The smallest cluster in which the others are a majority without this member. */
-    private static final int MEMBERS_MIN = 3;
+    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
     private final DataDirectory data;
     private final StorageSettings settings;
@@ -42,7 +45,7 @@ public final class Recovery {
     private final ProgressListener progress;
     private final DatabaseFingerprint fingerprint;
     private final Path rebuilt; // a database that will replace the present one
-    private final JournalSurvey survey;
+
     private final Examination examination;
     private Optional<MarkFile> marks = Optional.empty();
 
@@ -70,16 +73,31 @@ public final class Recovery {
         this.notices = notices;
         this.progress = progress;
         this.fingerprint = new DatabaseFingerprint(data);
-        this.rebuilt = data.database().resolveSibling("config.db.rebuilt");
-        this.survey = new JournalSurvey(data, settings, bootId);
-        this.examination = new Examination(data, fingerprint, survey, rebuilt);
+        this.rebuilt = data.rebuilt();
+        History history = settings.history().on(data);
+        JournalConfig journal =
+                JournalConfig.of(data.journal(), bootId)
+                        .withDelayMillis((int) settings.syncWindow().toMillis())
+                        .withSegments(history.segmentMillis(), history.segmentBytes());
+        this.examination = new Examination(data, fingerprint, journal, progress);
     }
 
     /** Works with the settings of a node that was started without options. */
     public static Recovery withDefaults(DataDirectory data, Consumer<String> notices)
             throws IOException {
+        return withDefaults(data, notices, ProgressListener.NONE);
+    }
+
+    public static Recovery withDefaults(
+            DataDirectory data, Consumer<String> notices, ProgressListener progress)
+            throws IOException {
         return new Recovery(
-                data, StorageSettings.DEFAULT, BootId.read(), InstantSource.system(), notices);
+                data,
+                StorageSettings.DEFAULT,
+                BootId.read(),
+                InstantSource.system(),
+                notices,
+                progress);
     }
 
     /**
@@ -103,23 +121,32 @@ public final class Recovery {
     }
 
     private StorageOpening opening() {
-        return new StorageOpening(data, settings, clock, notices, fingerprint, survey, marks);
+        return new StorageOpening(
+                data, settings, clock, notices, progress, fingerprint, examination, marks);
     }
 
     // --- opening --------------------------------------------------------------------------------
 
     /** Opens both regardless of the machine's {@code corosync.conf}. */
     public Opened open(Optional<MarkFile> newMarks) throws IOException {
-        return open(decide(newMarks), Optional.empty(), newMarks);
+        return open(examine(newMarks), Optional.empty(), newMarks);
     }
 
     /** What {@link #open(Optional)} would do, as far as the files show. Changes no tree. */
     public StartDecision decide(Optional<MarkFile> newMarks) throws IOException {
+        try {
+            return examine(newMarks);
+        } finally {
+            Backups.discard(rebuilt);
+        }
+    }
+
+    private StartDecision examine(Optional<MarkFile> newMarks) throws IOException {
         return StartDecision.of(
                 new StartFacts(
                         "",
                         newMarks.isPresent() ? Engine.AUTO : Engine.LOCAL,
-                        examination.examine(),
+                        examination.examine(newMarks, Depth.START),
                         Conf.NONE,
                         Conf.NONE,
                         newMarks.map(marked -> "")));
@@ -135,23 +162,22 @@ public final class Recovery {
      */
     public Opened open(StartDecision decision, Optional<byte[]> conf, Optional<MarkFile> newMarks)
             throws IOException {
-        if (decision.mode() == StartDecision.Mode.REFUSED) {
-            throw new UserException(decision.summary());
-        }
         marks = newMarks;
         try {
-            switch (decision.tree()) {
-                case DATABASE -> {}
-                case CHANGED_DATABASE -> importChanged(examination.origin());
-                case JOURNAL -> rebuildDatabase(reasonToRebuild(), null);
-                case EMPTY, OF_CLUSTER ->
-                        startNewTree(
-                                conf.filter(file -> decision.mode() == StartDecision.Mode.COROSYNC),
-                                decision.tree() == StartDecision.Tree.OF_CLUSTER);
+            if (decision.mode() == StartDecision.Mode.REFUSED) {
+                throw new UserException(decision.summary());
+            }
+            boolean isJoining = decision.tree() == StartDecision.Tree.OF_CLUSTER && marks.isEmpty();
+            if (isJoining || decision.tree() == StartDecision.Tree.EMPTY) {
+                startNewTree(
+                        conf.filter(file -> decision.mode() == StartDecision.Mode.COROSYNC),
+                        isJoining);
+            } else {
+                prepareDatabase(reasonToRebuild());
             }
             return openOrRebuild();
         } catch (StoreException e) {
-            throw marks.isPresent() ? e.withoutImport(opening().remedyOfMember()) : e;
+            throw marks.isPresent() ? e.withoutImport(DataReport.remedyOfMember(data)) : e;
         } finally {
             Backups.discard(rebuilt);
         }
@@ -164,8 +190,46 @@ public final class Recovery {
             if (e.reason() != StoreException.Reason.DAMAGED) {
                 throw e;
             }
-            rebuildDatabase("The database was damaged: " + e.fault(), e);
+            examination.repeatWithoutDatabase(marks);
+            prepareDatabase("The database was damaged: " + e.fault());
             return opening().openAt(data.database());
+        }
+    }
+
+    /** Leaves a {@code config.db} with the verdict's tree, and a journal that continues it. */
+    private void prepareDatabase(String reasonToRebuild) throws IOException {
+        DataReport report = examination.report();
+        if (report.refusal().isPresent()) {
+            throw new UserException(report.refusal().get());
+        }
+        DataVerdict found = examination.verdict();
+        boolean isRebuilt = found.action() == DataVerdict.Action.REBUILD;
+        String served = isRebuilt || !report.findings().isEmpty() ? report.served() : "";
+        repairAtStart(isRebuilt ? "" : " This node serves " + served + ".");
+        switch (examination.verdict().action()) {
+            case CONTINUE -> reportLag();
+            case IMPORT -> importChanged(found);
+            case BEGIN_JOURNAL -> beginJournal();
+            case REBUILD ->
+                    notices.accept(
+                            "%s. It was rebuilt from the journal, with %s.%s"
+                                    .formatted(reasonToRebuild, served, exchange()));
+            case REJOIN -> rejoin();
+            case AWAIT_REPAIR, REFUSE ->
+                    throw new UserException(examination.report().refusal().orElseThrow());
+        }
+    }
+
+    private void reportLag() {
+        if (examination.mayBeBackup()) {
+            long index = examination.origin().position().appliedIndex();
+            notices.accept(
+                    "%s lacked %s of the journal, and was brought up to date. If you have put it back to get its older tree, run 'jpmxcfs restore / --at=%d --exact'."
+                            .formatted(
+                                    data.database(),
+                                    new EntryRange(index + 1, examination.verdict().journalEnd())
+                                            .text(),
+                                    index));
         }
     }
 
@@ -181,28 +245,107 @@ public final class Recovery {
                 };
     }
 
-    // --- another tree than the journal's last one -----------------------------------------------
+    // --- a damaged journal ----------------------------------------------------------------------
 
-    /** Takes over the database as another program has left it, without further checks. */
-    public void acceptEdits() throws IOException {
+    /** Accepts a plan, or throws. */
+    @FunctionalInterface
+    public interface Approval {
+        void require(DataReport plan) throws IOException;
+    }
+
+    /**
+     * Reads the whole journal and repairs it, even where that gives up changes. Returns the dated
+     * names of the former files.
+     */
+    public List<Path> repairJournal(Approval approval) throws IOException {
+        if (NodeState.of(data).equals(new NodeState.Member(false))) {
+            marks = Optional.of(MarkFile.open(data.mark()));
+        }
         try {
-            importChanged(DatabaseOrigin.of(data.database()));
+            examination.examine(marks, Depth.WHOLE);
+            DataReport plan = examination.report();
+            approval.require(plan);
+            if (plan.repairs().isEmpty()) {
+                return List.of();
+            }
+            noteLoss();
+            return new JournalRepair(data, examination, clock.instant()).run(marks);
         } finally {
             Backups.discard(rebuilt);
         }
     }
 
-    private void importChanged(DatabaseOrigin found) throws IOException {
+    /** Repairs the journal and renews the verdict. The outcome is a sentence for the notice. */
+    private void repairAtStart(String outcome) throws IOException {
+        DataVerdict verdict = examination.verdict();
+        if (!verdict.keepsJournal()) {
+            return;
+        }
+        DataReport report = examination.report();
+        noteLoss();
+        JournalRepair repair = new JournalRepair(data, examination, clock.instant());
+        boolean isNeeded = repair.isNeeded();
+        List<Path> kept = isNeeded ? repair.run(marks) : List.of();
+        if (verdict.isCutUnsynced() && report.repairs().size() == 1 && report.openGap().isEmpty()) {
+            LOG.info(
+                    "{}: the power had failed; the journal continues after entry {}, without what no sync had covered; the files as they were are kept as {}",
+                    data.journal(),
+                    verdict.journalEnd(),
+                    kept);
+        } else if (!report.findings().isEmpty()) {
+            notices.accept(report.notice(outcome, kept));
+        }
+        if (isNeeded) {
+            examination.repeat(marks);
+            // The import of a database needs more of the journal than was read so far.
+            if (verdict.isDatabaseAhead() && examination.verdict().cut().isPresent()) {
+                repairAtStart("");
+            }
+        }
+    }
+
+    private void noteLoss() {
+        DataReport report = examination.report();
+        if (report.loss().isPresent()) {
+            LossNote.write(data, "the node continued with " + report.served(), clock.instant());
+        }
+    }
+
+    // --- another tree than the journal's last one -----------------------------------------------
+
+    /** Takes over the database as another program has left it, without further checks. */
+    public void acceptEdits() throws IOException {
+        try {
+            examination.examineAsEdited();
+            prepareDatabase("");
+        } finally {
+            Backups.discard(rebuilt);
+        }
+    }
+
+    /** Records the database's tree in the journal, for the reason that a verdict gives. */
+    private void importChanged(DataVerdict cause) throws IOException {
         Path database = data.database();
+        String reason =
+                cause.isDatabaseAhead()
+                        ? "newer than the damaged journal"
+                        : cause.servedIndex().isPresent()
+                                ? "replaced by an older copy"
+                                : "changed by another program";
         try (DatabaseReader changed = DatabaseReader.openEdited(database)) {
             List<String> leftOut = new ArrayList<>();
             Tree wanted = changed.loadEdited(leftOut);
             DatabaseImport.Result done;
-            try (Opened last = openFormerTree()) {
-                long common = commonVersion(found, wanted, last.journal().id());
+            try (Opened last = opening().openAt(rebuilt)) {
+                long common = commonVersion(examination.origin(), wanted, last.journal().id());
                 done =
                         new DatabaseImport(last.journal(), last.materializer(), clock)
-                                .importTree(wanted, common, "changed while jpmxcfs was stopped");
+                                .importTree(
+                                        wanted,
+                                        common,
+                                        cause.isDatabaseAhead()
+                                                ? "it was " + reason
+                                                : "changed while jpmxcfs was stopped");
             }
             if (done.difference().isEmpty() && leftOut.isEmpty()) {
                 // As after an observer, whose journal has the same tree: nothing is worth a copy.
@@ -214,25 +357,22 @@ public final class Recovery {
                             ? "no row differs."
                             : done.text(wanted.find(CorosyncConf.PATH) != null);
             String kept = exchange();
-            notices.accept(database + " was changed by another program: " + changes + kept);
+            notices.accept(database + " was " + reason + ": " + changes + kept);
             leftOut.forEach(line -> notices.accept(database + ": " + line));
         }
     }
 
-    /** The journal's tree before another program has changed the database. */
-    private Opened openFormerTree() throws IOException {
-        try {
-            return openLastTree();
-        } catch (IOException e) {
-            throw new StoreException(
-                    StoreException.Reason.CHANGED,
-                    "%s was changed by another program, and the difference is unknown, since the previous tree cannot be rebuilt from the journal (%s); to start from it as it is, run %s"
-                            .formatted(
-                                    data.database(),
-                                    e.getMessage(),
-                                    Backups.importCommand(data.database(), data.database())),
-                    e);
-        }
+    /** Does what {@code db import} does with the database. */
+    private void beginJournal() throws IOException {
+        String cause = examination.report().cause();
+        Backups.importFrom(data.database(), data.database(), true, clock.instant());
+        LossNote.write(
+                data,
+                "the journal could not be replayed, so the history began again",
+                clock.instant());
+        notices.accept(
+                "%s. This node serves the tree of config.db, with a new journal. The old one is kept as %s."
+                        .formatted(cause, opening().putAside(data.journal(), data.base())));
     }
 
     /** The last version that the changed database had in common with the journal; 0 for none. */
@@ -287,26 +427,17 @@ public final class Recovery {
                                 : now.with(new NodeState.Joining(formerIndex)));
     }
 
-    /** Like {@link #openLastTree}; if the journal cannot be continued, a new one begins. */
+    /** Opens the journal's last tree; if the journal cannot be continued, a new one begins. */
     private Opened openLastTreeOrNone() throws IOException {
-        try {
-            return openLastTree();
-        } catch (IOException e) {
+        repairAtStart("");
+        if (!examination.verdict().keepsJournal()) {
             Backups.discard(rebuilt);
+            String cause = examination.report().cause();
             String kept = opening().putAside(data.journal(), data.base());
             notices.accept(
-                    "The journal cannot be replayed (%s), and a new one begins. The old one is kept as %s."
-                            .formatted(e.getMessage(), kept));
-            return opening().openAt(rebuilt);
+                    "%s, so a new journal begins. The old one is kept as %s."
+                            .formatted(cause, kept));
         }
-    }
-
-    /** Opens the state that the journal begins with in a new database, with all its entries. */
-    private Opened openLastTree() throws IOException {
-        survey.requireRepairable();
-        Backups.discard(rebuilt); // a start that was killed may have left it
-        DatabaseOrigin.requireIntact(data.base());
-        Backups.copyWhole(data.base(), rebuilt);
         return opening().openAt(rebuilt);
     }
 
@@ -317,36 +448,10 @@ public final class Recovery {
                 .orElse("");
     }
 
-    // --- a damaged database
-    // -------------------------------------------------------------------------
-
-    /** The reason is a sentence without an end mark; the cause may be null. */
-    private void rebuildDatabase(String reason, StoreException cause) throws IOException {
-        try {
-            openLastTree().close();
-        } catch (IOException e) {
-            String why = e instanceof StoreException known ? known.fault() : e.getMessage();
-            rejoin(
-                    new StoreException(
-                            StoreException.Reason.DAMAGED,
-                            reason + "; it cannot be rebuilt from the journal (" + why + ")",
-                            "restore a backup with 'jpmxcfs db import FILE'",
-                            cause == null ? e : cause));
-            return;
-        }
-        String kept = exchange();
-        notices.accept(reason + ". It was rebuilt from the journal; nothing is lost." + kept);
-    }
-
-    /** Makes a member start as one that has just joined, if the others are a majority. */
-    private void rejoin(StoreException loss) throws IOException {
-        MarkFile mark = marks.orElseThrow(() -> loss);
-        int members = mark.mark().members().size(); // 0 if an earlier start was killed below
-        if (members > 0 && members < MEMBERS_MIN) {
-            throw loss;
-        }
+    /** Makes a member start as one that has just joined. */
+    private void rejoin() throws IOException {
         // This comes first: after an interruption the mark shows that the state does not count.
-        mark.rejoin();
+        marks.orElseThrow().rejoin();
         String database =
                 Backups.setAside(data.database(), clock.instant())
                         .map(kept -> kept + " and ")
@@ -354,6 +459,6 @@ public final class Recovery {
         String others = opening().putAside(data.journal(), data.base());
         notices.accept(
                 "%s. This member of a cluster copies the tree of another member; its own files are kept as %s%s."
-                        .formatted(loss.fault(), database, others));
+                        .formatted(examination.report().cause(), database, others));
     }
 }

@@ -78,7 +78,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
             return serve(Tree.OF_CLUSTER, Mode.COROSYNC, found, host.clusterName(), warning);
         }
         if (journal == Journal.DAMAGED) {
-            return cannotRebuild(found);
+            return refused(found.stored().refusal());
         }
         if (journal == Journal.WHOLE && !found.tree().namesOthers(found.nodeName())) {
             return ofTree(found, Tree.JOURNAL);
@@ -138,26 +138,25 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                     "config.db is missing and corosync.conf of this machine names cluster %s, but this node is a member of cluster %s: leave that with 'jpmxcfs cluster leave --to-local', or put config.db back"
                             .formatted(host.clusterName(), cluster));
         }
-        boolean hasJoined =
-                database != DatabaseVerdict.MISSING || found.stored().journal() != Journal.MISSING;
-        Tree other = hasJoined ? Tree.JOURNAL : Tree.EMPTY;
-        Tree tree = database == DatabaseVerdict.USABLE ? Tree.DATABASE : other;
+        Tree tree = stored(found);
+        if (tree == Tree.CHANGED_DATABASE || tree == Tree.JOURNAL) {
+            tree = found.stored().journal() == Journal.WHOLE ? Tree.JOURNAL : Tree.OF_CLUSTER;
+        }
         return serve(tree, Mode.MEMBER, found, cluster, "");
     }
 
     // --- in common ------------------------------------------------------------------------------
 
-    /** Which tree there is; null if the only one is in a file that cannot be read. */
+    /** Which tree there is; null if it cannot be served. */
     private static Tree stored(StartFacts found) {
-        boolean hasJournal = found.stored().journal() == Journal.WHOLE;
+        if (!found.stored().refusal().isEmpty()) {
+            return null;
+        }
         return switch (found.stored().database()) {
             case USABLE -> Tree.DATABASE;
             case CHANGED -> Tree.CHANGED_DATABASE;
-            case MISSING ->
-                    hasJournal
-                            ? Tree.JOURNAL
-                            : found.stored().journal() == Journal.MISSING ? Tree.EMPTY : null;
-            case DAMAGED -> hasJournal ? Tree.JOURNAL : null;
+            case MISSING -> found.stored().journal() == Journal.MISSING ? Tree.EMPTY : Tree.JOURNAL;
+            case DAMAGED -> Tree.JOURNAL;
         };
     }
 
@@ -165,7 +164,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
     private static StartDecision serve(
             Tree tree, Mode mode, StartFacts found, String cluster, String warning) {
         if (tree == null) {
-            return cannotRebuild(found);
+            return refused(found.stored().refusal());
         }
         String begins =
                 switch (tree) {
@@ -183,7 +182,12 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                                     ? "is read-only until it has the tree of cluster " + cluster
                                     : "serves it in cluster " + cluster;
                     case DETACHED -> "is read-only and joins no cluster";
-                    case MEMBER -> "serves it as a member of cluster " + cluster;
+                    case MEMBER ->
+                            (tree == Tree.OF_CLUSTER
+                                            ? "copies the tree of another"
+                                            : "serves it as a")
+                                    + " member of cluster "
+                                    + cluster;
                     default -> "serves it alone";
                 };
         return new StartDecision(
@@ -191,19 +195,6 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
                 mode,
                 begins + "; " + serves,
                 warning.isEmpty() ? List.of() : List.of(warning));
-    }
-
-    private static StartDecision cannotRebuild(StartFacts found) {
-        return refused(
-                "config.db is %s, and cannot be rebuilt from the journal (%s): %s"
-                        .formatted(
-                                found.stored().database() == DatabaseVerdict.MISSING
-                                        ? "missing"
-                                        : "damaged",
-                                found.stored().fault(),
-                                found.ownCluster().isEmpty()
-                                        ? "restore a backup with 'jpmxcfs db import FILE'"
-                                        : "remove this node from the cluster, rename cluster/ in its data directory, and let it join again with --replace"));
     }
 
     public static StartDecision refused(String reason) {

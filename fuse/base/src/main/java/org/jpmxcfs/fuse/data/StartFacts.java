@@ -37,8 +37,8 @@ public record StartFacts(
         DAMAGED
     }
 
-    /** With the reason why the tree cannot be rebuilt from the journal; empty if it can. */
-    public record Stored(DatabaseVerdict database, Journal journal, String fault) {}
+    /** With the reason why the stored tree cannot be served, and the remedy; empty if it can. */
+    public record Stored(DatabaseVerdict database, Journal journal, String refusal) {}
 
     public StartFacts withTree(Tree opened) {
         return new StartFacts(nodeName, engine, stored, Conf.in(opened), host, ownCluster);

@@ -113,7 +113,8 @@ public record NodeStatus(
      * @param auditTrouble why the audit trail does not continue; empty while it does
      * @param retentionTrouble which process keeps old entries from being deleted; empty while none
      *     does
-     * @param historyLoss when history was deleted for lack of space; empty a day after that
+     * @param historyLoss what a recovery has lost or left damaged, and for a day what was deleted
+     *     for lack of space; otherwise empty
      * @param viewTrouble why the view of objects and settings does not follow it; empty while it
      *     does
      */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Optional;
 import org.jpmxcfs.fuse.data.DatabaseFingerprint.Trace;
 import org.jpmxcfs.fuse.data.DatabaseVerdict.Continuation;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
@@ -23,8 +24,9 @@ class DatabaseVerdictTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({
         // closed here, written by, beside which journals: verdict
-        "UNTOUCHED, OURS,        -NOAU, USABLE",
-        "UNTOUCHED, EDITED,      -NOAU, USABLE", // bad rows are repaired when they are read
+        "UNTOUCHED, OURS,        -NU  , USABLE", // bad rows are repaired when they are read
+        "UNTOUCHED, OURS,          OA , CHANGED", // a backup brings its own record
+        "UNTOUCHED, EDITED,      -NOAU, DAMAGED",
         "TOUCHED,   MISSING,     -NOAU, MISSING",
         "UNKNOWN,   MISSING,     -NOAU, MISSING",
         "TOUCHED,   UNREADABLE,  -NOAU, DAMAGED",
@@ -70,7 +72,8 @@ class DatabaseVerdictTest {
                         paragraph -> {});
 
         // when
-        StartFacts.Stored stored = recovery.examination().examine();
+        StartFacts.Stored stored =
+                recovery.examination().examine(Optional.empty(), Examination.Depth.START);
 
         // then
         assertEquals(DatabaseVerdict.DAMAGED, stored.database());

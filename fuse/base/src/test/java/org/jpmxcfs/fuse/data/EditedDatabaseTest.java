@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.OverwrittenChange;
 import org.jpmxcfs.materializer.history.PathChange;
@@ -72,7 +73,7 @@ class EditedDatabaseTest {
 
         // then
         try (StoredNode node = open()) {
-            assertTaken(node, "1 changed, 0 added, 1 removed", before);
+            assertTaken(node, "replaced by an older copy", "1 changed, 0 added, 1 removed", before);
             assertEquals("dir: local", node.read("storage.cfg"));
             assertNull(node.materializer.tree().find("later.cfg"));
             assertEquals("x", readAt(node, before, "later.cfg"));
@@ -113,11 +114,13 @@ class EditedDatabaseTest {
             node.delete("corosync.conf");
         }
         Files.write(database, behind);
+        FileTree.delete(dir.resolve(".reached"));
         Files.delete(dir.resolve(".written"));
         Recovery recovery = Recovery.withDefaults(new DataDirectory(dir), line -> {});
 
         // when
-        StartFacts.Conf conf = recovery.examination().storedConf(recovery.examination().examine());
+        recovery.examination().examine(Optional.empty(), Examination.Depth.PREDICTION);
+        StartFacts.Conf conf = recovery.examination().storedConf();
 
         // then
         assertEquals(Optional.empty(), conf.text());
@@ -443,8 +446,13 @@ class EditedDatabaseTest {
     // --- helpers --------------------------------------------------------------------------------
 
     private void assertTaken(StoredNode node, String counts, long before) throws IOException {
+        assertTaken(node, "changed by another program", counts, before);
+    }
+
+    private void assertTaken(StoredNode node, String reason, String counts, long before)
+            throws IOException {
         String notice = node.repairs.get(0);
-        assertTrue(notice.contains("was changed by another program: " + counts), notice);
+        assertTrue(notice.contains("was " + reason + ": " + counts), notice);
         boolean isInCluster = node.materializer.tree().find("corosync.conf") != null;
         String undo =
                 isInCluster ? "restore / --at=%d --into=FILE.db'" : "restore / --at=%d --exact'";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import org.jpmxcfs.log.chronicle.Damage;
+import org.jpmxcfs.log.chronicle.JournalInventory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,14 +21,17 @@ class JournalVerdictTest {
     })
     void shouldGiveUpNoSyncedEntryThatTheDatabaseLacks(
             long lastGoodIndex, long lostIndex, boolean afterPowerCut, JournalVerdict expected) {
-        Damage damage =
-                new Damage(
+        JournalInventory.Gap gap =
+                new JournalInventory.Gap(
                         Damage.Kind.CHECKSUM,
                         Path.of("segment"),
-                        lastGoodIndex,
+                        1,
+                        100,
+                        lastGoodIndex + 1,
                         lostIndex,
+                        true,
                         afterPowerCut);
 
-        assertEquals(expected, JournalVerdict.of(damage, COVERED_INDEX));
+        assertEquals(expected, JournalVerdict.of(gap, COVERED_INDEX, 0));
     }
 }

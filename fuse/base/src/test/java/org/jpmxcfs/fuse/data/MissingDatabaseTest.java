@@ -94,9 +94,23 @@ class MissingDatabaseTest {
     }
 
     @Test
-    void shouldJoinAlsoWithAJournalThatCannotBeReplayed() throws Exception {
+    void shouldJoinWithTheReadablePartOfADamagedJournal() throws Exception {
         // given
         damageJournal();
+
+        // when
+        try (StartedNode node = start(conf("node1", "node2"))) {
+            // then
+            assertEquals(2, node.materializer().tree().nodeCount());
+            assertTrue(told.get(0).contains("end the journal at entry 2"), told.toString());
+        }
+    }
+
+    @Test
+    void shouldJoinAlsoWithAJournalThatCannotBeReplayed() throws Exception {
+        // given
+        Files.delete(dir.resolve("base.db"));
+        Files.delete(new DataDirectory(dir).emptyStart());
 
         // when
         try (StartedNode node = start(conf("node1", "node2"))) {

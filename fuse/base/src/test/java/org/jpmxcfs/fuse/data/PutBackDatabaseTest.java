@@ -181,6 +181,7 @@ class PutBackDatabaseTest {
         MarkFile three = marks(3);
         Files.writeString(database, "nothing that SQLite could read");
         Files.delete(dir.resolve("base.db"));
+        Files.delete(new DataDirectory(dir).emptyStart());
         List<String> told = new ArrayList<>();
 
         // when

@@ -57,9 +57,9 @@ class StartDecisionTest {
         "13, CHANGED, WHOLE, -, -, AUTO, CHANGED_DATABASE, SINGLE, as it is",
         "13, CHANGED, WHOLE, a/2/n1+n2, a/2/n1+n2, AUTO, CHANGED_DATABASE, COROSYNC, as it is",
         "14, DAMAGED, WHOLE, a/2/n1+n2, a/2/n1+n2, AUTO, JOURNAL, COROSYNC, from the journal",
-        "15, DAMAGED, MISSING, -, -, AUTO, DATABASE, REFUSED, config.db is damaged",
+        "15, DAMAGED, MISSING, -, -, AUTO, DATABASE, REFUSED, backup",
         "15, DAMAGED, DAMAGED, -, a/2/n1+n2, AUTO, DATABASE, REFUSED, backup",
-        "15, MISSING, DAMAGED, -, -, AUTO, DATABASE, REFUSED, config.db is missing",
+        "15, MISSING, DAMAGED, -, -, AUTO, DATABASE, REFUSED, backup",
         "16, USABLE, WHOLE, a/2/n1+n2, a/3/n1+n2, LOCAL, DATABASE, SINGLE, alone",
         "17, MISSING, WHOLE, a/2/n1+n2, a/2/n1+n2, LOCAL, JOURNAL, SINGLE, from the journal",
         "17, MISSING, MISSING, -, a/2/n1+n2, LOCAL, EMPTY, SINGLE, empty tree",
@@ -156,7 +156,11 @@ class StartDecisionTest {
             String host,
             Engine engine,
             Optional<String> cluster) {
-        StartFacts.Stored stored = new StartFacts.Stored(database, journal, "entry 7 is damaged");
+        boolean isLost =
+                journal == Journal.DAMAGED
+                        || (database == DatabaseVerdict.DAMAGED && journal == Journal.MISSING);
+        StartFacts.Stored stored =
+                new StartFacts.Stored(database, journal, isLost ? "restore a backup" : "");
         return new StartFacts("n1", engine, stored, conf(tree), conf(host), cluster);
     }
 

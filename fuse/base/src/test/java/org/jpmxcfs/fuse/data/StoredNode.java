@@ -173,6 +173,8 @@ public final class StoredNode implements AutoCloseable {
                 Path copy = target.resolve(dataDir.relativize(file).toString());
                 if (Files.isDirectory(file)) {
                     Files.createDirectories(copy);
+                } else if (file.startsWith(data().reached())) {
+                    Files.write(copy, new byte[0]); // a checkpoint may have renamed it since
                 } else if (!name.endsWith("-shm")) {
                     Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
                 }

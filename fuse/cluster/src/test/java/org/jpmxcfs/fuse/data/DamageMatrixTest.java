@@ -85,6 +85,9 @@ class DamageMatrixTest {
                     Origin.BEHIND.dir().resolve(name),
                     StandardCopyOption.REPLACE_EXISTING);
         }
+        FileTree.delete(Origin.BEHIND.dir().resolve(".reached"));
+        FileTree.copy(
+                Origin.FLUSHED.dir().resolve(".reached"), Origin.BEHIND.dir().resolve(".reached"));
         assertTrue(segments(Origin.FLUSHED.dir()).size() > 3, "too few segments");
     }
 
@@ -113,22 +116,23 @@ class DamageMatrixTest {
                         Origin.FLUSHED,
                         0,
                         dir -> flip(newest(dir), 9)),
-                refuses("zeroed end that was stored", Origin.FLUSHED, "db import", zeroFrom(-8)),
-                refuses("cut end that was stored", Origin.FLUSHED, "db import", cutAt(-8)),
-                refuses("cut after a stop", Origin.STOPPED, "db import", cutAt(-8)),
-                refuses(
+                starts("zeroed end that was stored", Origin.FLUSHED, 2, zeroFrom(-8)),
+                starts("cut end that was stored", Origin.FLUSHED, 2, cutAt(-8)),
+                starts("cut after a stop", Origin.STOPPED, 2, cutAt(-8)),
+                starts(
                         "newest segment missing",
                         Origin.FLUSHED,
-                        "db import",
+                        2,
                         dir -> Files.delete(newest(dir))),
                 starts(
                         "middle segment missing, all stored",
                         Origin.FLUSHED,
                         1,
                         dir -> Files.delete(segments(dir).get(1))),
-                refuses(
+                starts(
                         "middle segment missing, not all stored",
-                        "db import",
+                        Origin.BEHIND,
+                        1,
                         dir -> Files.delete(segments(dir).get(1))),
                 starts(
                         "oldest segment missing",
@@ -139,7 +143,7 @@ class DamageMatrixTest {
                         "foreign file",
                         "move it out",
                         dir -> Files.writeString(dir.resolve("journal/notes.txt"), "hello")),
-                refuses("segment of another journal", "another journal", segmentOfAnother()),
+                starts("segment of another journal", Origin.BEHIND, 1, segmentOfAnother()),
                 starts(
                         "swapped segments, all stored",
                         Origin.FLUSHED,
@@ -232,24 +236,27 @@ class DamageMatrixTest {
                                         database(dir),
                                         "UPDATE jpmxcfs_state SET journal_id ="
                                                 + " '00000000-0000-4000-8000-000000000001'")),
-                refusesStopped(
+                starts(
                         "ahead of the journal",
-                        "db import",
+                        Origin.STOPPED,
+                        1,
                         dir ->
                                 StoredNode.sql(
                                         database(dir),
                                         "UPDATE jpmxcfs_state SET applied_index = 99999")),
-                refusesStopped(
-                        "damaged, base too",
-                        "cannot be rebuilt",
+                starts(
+                        "damaged, and the empty base too",
+                        Origin.STOPPED,
+                        2,
                         dir -> {
                             flip(database(dir), 3);
                             flip(dir.resolve("base.db"), 3);
                         }),
                 refusesStopped(
-                        "damaged, base missing",
+                        "damaged, base missing and unknown",
                         "cannot be rebuilt",
                         dir -> {
+                            Files.delete(new DataDirectory(dir).emptyStart());
                             flip(database(dir), 3);
                             Files.delete(dir.resolve("base.db"));
                         }),

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.audit.AuditTrail;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.data.BootId;
@@ -14,6 +16,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataDirectoryWatch;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
@@ -57,6 +60,8 @@ final class NodeStorage extends NodePart {
     private AuditTrail audit;
     private DataDirectoryWatch watch;
     private Retention retention;
+    private LossNote loss;
+    private Optional<String> openGap = Optional.empty();
 
     /**
      * Storage that is not open yet.
@@ -142,6 +147,8 @@ final class NodeStorage extends NodePart {
         started(stored.afterwards());
         journal = started(stored.journal());
         materializer = started(stored.materializer());
+        loss = LossNote.in(config.data());
+        openGap = recovery.examination().report().warning();
         ChangeBounds.begin(config.data(), journal.lastIndex());
         StartDecision decision = StartDecision.of(found.withTree(tree()));
         if (decision.mode() == Mode.REFUSED) {
@@ -285,7 +292,9 @@ final class NodeStorage extends NodePart {
                 sync.failure().orElse(""),
                 audit.trouble(),
                 retention.trouble(),
-                retention.loss(),
+                Stream.of(loss.warning().orElse(""), openGap.orElse(""), retention.loss())
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; ")),
                 viewTrouble);
     }
 

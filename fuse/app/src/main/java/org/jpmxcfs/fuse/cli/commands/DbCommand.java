@@ -23,9 +23,11 @@ import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.data.StartDecision;
+import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.status.StatusJson;
@@ -343,10 +345,7 @@ public final class DbCommand extends CommandGroup {
             @Mixin JsonOption json)
             throws IOException {
         Path database = file == null ? ofNode(dataDir.find()) : existing(file);
-        String nextStart =
-                file == null
-                        ? text(NextStart.of(dataDir.find(), NodeNameOption.ofHost(), corosyncConf))
-                        : null;
+        String nextStart = file == null ? nextStart(dataDir.find(), corosyncConf) : null;
         List<Finding> findings;
         DatabaseOrigin.Kind origin;
         try (ReadableDatabase readable = ReadableDatabase.of(database)) {
@@ -397,11 +396,33 @@ public final class DbCommand extends CommandGroup {
         return file.toAbsolutePath().normalize();
     }
 
-    private static String text(StartDecision next) {
-        List<String> sentences = new ArrayList<>(next.warnings());
-        boolean isRefused = next.mode() == StartDecision.Mode.REFUSED;
-        sentences.add(0, (isRefused ? "refused: " : "") + next.summary());
-        return String.join(". ", sentences);
+    private String nextStart(DataDirectory data, Path corosyncConf) throws IOException {
+        NextStart next;
+        try (ProgressLine progress = ProgressLine.on(err(), "reading the journal")) {
+            next =
+                    NextStart.predict(
+                            data,
+                            NodeNameOption.ofHost(),
+                            StartFacts.Conf.ofHost(corosyncConf),
+                            Examination.Depth.PREDICTION,
+                            progress);
+        }
+        StartDecision decision = next.decision();
+        if (decision.mode() == StartDecision.Mode.REFUSED) {
+            return "refused: " + decision.summary();
+        }
+        List<String> parts = new ArrayList<>(List.of(decision.summary()));
+        parts.addAll(next.findings());
+        boolean isNewTree =
+                decision.tree() == StartDecision.Tree.EMPTY
+                        || decision.tree() == StartDecision.Tree.OF_CLUSTER;
+        boolean isUsual =
+                decision.tree() == StartDecision.Tree.DATABASE && next.findings().isEmpty();
+        if (!isNewTree && !isUsual) {
+            parts.add(next.outcome());
+        }
+        parts.addAll(decision.warnings());
+        return String.join("; ", parts);
     }
 
     private static String verdict(

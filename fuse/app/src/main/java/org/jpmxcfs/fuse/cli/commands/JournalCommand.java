@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -14,16 +13,20 @@ import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
+import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.EntryText;
 import org.jpmxcfs.fuse.cli.text.Facts;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
+import org.jpmxcfs.fuse.cluster.stopped.NextStart;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
-import org.jpmxcfs.fuse.data.JournalVerdict;
+import org.jpmxcfs.fuse.data.DataReport;
+import org.jpmxcfs.fuse.data.Examination;
+import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.past.Refusals;
 import org.jpmxcfs.fuse.status.Quantity;
 import org.jpmxcfs.fuse.status.Unit;
-import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.Damage;
@@ -33,8 +36,6 @@ import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.sqlite.DatabasePosition;
-import org.jpmxcfs.materializer.sqlite.StoreException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -183,72 +184,115 @@ public final class JournalCommand extends CommandGroup {
             footer = "  jpmxcfs journal verify && echo intact")
     void verify(@Mixin NodeDirOption dataDir, @Mixin JsonOption json) throws IOException {
         DataDirectory data = dataDir.withJournal();
-        JournalConfig config = JournalConfig.of(data.journal(), BootId.read());
-        Optional<Damage> damage = ChronicleJournal.summarize(config).damage();
-        String verdict = damage.isEmpty() ? "intact" : verdict(config, data);
+        NextStart next;
+        try (ProgressLine progress = ProgressLine.on(err(), "reading the journal")) {
+            next = NextStart.ofFiles(data, Examination.Depth.WHOLE, progress);
+        }
+        boolean isIntact = next.findings().isEmpty();
+        String verdict = isIntact ? "intact" : next.outcome();
         if (json.isWanted()) {
             out().println(
                             Facts.object()
-                                    .put("directory", config.directory().toString())
-                                    .put("intact", damage.isEmpty())
-                                    .put("damage", damage.map(Damage::sentence).orElse(null))
+                                    .put("directory", data.journal().toString())
+                                    .put("intact", isIntact)
+                                    .put(
+                                            "damage",
+                                            isIntact ? null : String.join("; ", next.findings()))
                                     .put("verdict", verdict));
-        } else if (damage.isEmpty()) {
-            out().println(config.directory() + ": " + verdict);
+        } else if (isIntact) {
+            out().println(
+                            data.journal()
+                                    + ": "
+                                    + verdict
+                                    + (next.canServe() ? "" : ", but " + next.outcome()));
+        } else {
+            next.readable().forEach(range -> out().println("readable: " + range.text()));
         }
-        if (damage.isPresent()) {
-            throw new UserException(damage.get().sentence() + "; " + verdict);
-        }
-    }
-
-    /** What the next start does; it reads only entries that the database does not cover. */
-    private static String verdict(JournalConfig config, DataDirectory data)
-            throws JournalException {
-        long covered = coveredIndex(data);
-        return ChronicleJournal.summarize(config.withCoveredIndex(covered))
-                .damage()
-                .map(damage -> JournalVerdict.of(damage, covered).text())
-                .orElse(
-                        "the database covers it and the next start continues, but the history before"
-                                + " that place cannot be read");
-    }
-
-    private static long coveredIndex(DataDirectory data) {
-        try {
-            return DatabasePosition.indexOf(data.database());
-        } catch (StoreException databaseIsOfNoHelp) {
-            return 0;
+        if (!isIntact) {
+            out().flush();
+            throw new UserException(next.text());
         }
     }
 
     @Command(
             name = "repair",
             description = {
-                "Keep the entries before the first damage, and drop those after it.",
-                "Stop the service first. Damaged files are kept under dated names. A start repairs by"
-                        + " itself what it can without losing an entry."
+                "Repair a damaged journal, and keep all history that can be read.",
+                "Stop the service first. Damage in the past becomes a gap in the history. Only if no database covers the damage does the journal end there. It shows its plan, and asks on a terminal. Damaged files are kept under dated names."
             },
             footer = "  jpmxcfs journal verify || jpmxcfs journal repair")
-    void repair(@Mixin DataDirOption dataDir, @Mixin JsonOption json) throws IOException {
+    void repair(@Mixin DataDirOption dataDir, @Mixin YesOption yes, @Mixin JsonOption json)
+            throws IOException {
         DataDirOption.requireJournal(dataDir.directory());
-        dataDir.locked(data -> json.print(repair(data, json.text())));
+        dataDir.locked(data -> repair(data, yes, json));
     }
 
     private record Repaired(boolean repaired, String damage, List<String> kept) {}
 
-    private static Repaired repair(DataDirectory data, PrintWriter text) throws IOException {
-        JournalConfig config = JournalConfig.of(data.journal(), BootId.read());
-        Optional<Damage> damage = ChronicleJournal.summarize(config).damage();
-        if (damage.isEmpty()) {
-            text.println(config.directory() + ": intact, nothing to repair");
-            return new Repaired(false, null, List.of());
+    private void repair(DataDirectory data, YesOption yes, JsonOption json) throws IOException {
+        PrintWriter text = json.text();
+        try (ProgressLine progress = ProgressLine.on(err(), "reading the journal")) {
+            Recovery recovery = Recovery.withDefaults(data, text::println, progress);
+            List<Path> kept =
+                    recovery.repairJournal(
+                            plan -> {
+                                progress.clear();
+                                showAndAsk(plan, yes, text);
+                            });
+            DataReport done = recovery.examination().report();
+            kept.forEach(file -> text.println("kept a former file as " + file));
+            if (done.openGap().isPresent()) {
+                throw new UserException(
+                        "the history cannot be repaired (%s): %s"
+                                .formatted(done.openGap().get(), done.remedyOfGap()));
+            }
+            boolean isRepaired = !done.repairs().isEmpty();
+            if (isRepaired) {
+                requireIntact(data);
+            }
+            boolean isIntact = done.findings().isEmpty();
+            text.println(
+                    data.journal()
+                            + ": "
+                            + (isRepaired
+                                    ? "repaired"
+                                    : isIntact
+                                            ? "intact, nothing to repair"
+                                            : "unchanged; the next start needs no repair"));
+            json.print(
+                    new Repaired(
+                            isRepaired,
+                            isIntact ? null : String.join("; ", done.findings()),
+                            kept.stream().map(Path::toString).toList()));
         }
-        List<String> kept =
-                ChronicleJournal.repair(config, InstantSource.system()).stream()
-                        .map(Path::toString)
-                        .toList();
-        kept.forEach(file -> text.println("kept a damaged file as " + file));
-        text.println(damage.get().sentence() + "; the journal now ends there");
-        return new Repaired(true, damage.get().sentence(), kept);
+    }
+
+    private static void showAndAsk(DataReport plan, YesOption yes, PrintWriter text)
+            throws UserException {
+        if (plan.findings().isEmpty()) {
+            return;
+        }
+        if (!plan.canServe()) {
+            throw new UserException("no repair can help: " + plan.refusal().orElseThrow());
+        }
+        plan.findings().forEach(finding -> text.println("found: " + finding));
+        plan.repairs().forEach(step -> text.println("plan: " + step));
+        text.println("result: " + plan.served());
+        text.flush();
+        if (!plan.repairs().isEmpty()) {
+            yes.askIfTyped("Repair the journal?");
+        }
+    }
+
+    /** Reads the repaired journal back. */
+    private static void requireIntact(DataDirectory data) throws IOException {
+        Optional<Damage> left =
+                ChronicleJournal.summarize(JournalConfig.of(data.journal(), BootId.read()))
+                        .damage();
+        if (left.isPresent()) {
+            throw new UserException(
+                    "the repair has left damage (%s): run 'jpmxcfs journal verify'"
+                            .formatted(left.get().sentence()));
+        }
     }
 }

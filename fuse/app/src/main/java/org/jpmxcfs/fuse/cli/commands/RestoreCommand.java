@@ -18,7 +18,12 @@ import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.HistoryOutput;
 import org.jpmxcfs.fuse.cli.text.PlanOutput;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.UndoDialogue;
+import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.fuse.data.DataDirLock;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -36,6 +41,7 @@ import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.past.TimeText;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -149,8 +155,24 @@ public final class RestoreCommand extends PrintingCommand {
         return history.subject(path, given.name(), history.indexAt(Optional.ofNullable(at))).path();
     }
 
+    /** Without a daemon, nothing else has said what the data directory lacks. */
+    private void warnOfDamage(DataDirectory data) {
+        try (ProgressLine progress = ProgressLine.on(err, "checking the journal")) {
+            if (!DataDirLock.isTaken(data)) {
+                NextStart next = NextStart.ofFiles(data, Examination.Depth.START, progress);
+                progress.clear();
+                if (!next.findings().isEmpty() || !next.canServe()) {
+                    err.println("jpmxcfs: the copy may be incomplete: " + next.text());
+                }
+            }
+        } catch (IOException e) {
+            err.println("jpmxcfs: the data directory cannot be checked: " + FailureText.of(e));
+        }
+    }
+
     private void copy(TreePath given) throws IOException {
         record Copy(CopyTarget target, OpenPast.Copied copied) {}
+        warnOfDamage(dataDir.withJournalOf(given));
         Copy copy =
                 NodeHistory.read(
                         dataDir.withJournalOf(given),

@@ -7,53 +7,147 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.data.DataReport;
 import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.Examination;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StartFacts.Conf;
+import org.jpmxcfs.log.EntryRange;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.util.FileTree;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
+import org.jpmxcfs.transport.raft.node.MarkFile;
 
-/** Predicts what a start without options does with a data directory, and changes nothing in it. */
-public final class NextStart {
-    private NextStart() {}
+/**
+ * Predicts what a start without options does with a data directory, and changes nothing in it.
+ *
+ * @param findings what is wrong with the journal
+ * @param readable the entries of the journal between its gaps
+ * @param outcome what the directory's files allow, regardless of {@code corosync.conf}: the served
+ *     tree and what to run, or the refusal
+ * @param canServe whether they allow a start without a repair
+ */
+public record NextStart(
+        StartDecision decision,
+        List<String> findings,
+        List<EntryRange> readable,
+        String outcome,
+        boolean canServe) {
+
+    public static StartDecision of(DataDirectory data, String nodeName, Path hostConfig)
+            throws IOException {
+        return predict(
+                        data,
+                        nodeName,
+                        Conf.ofHost(hostConfig),
+                        Examination.Depth.PREDICTION,
+                        ProgressListener.NONE)
+                .decision();
+    }
+
+    /** The prediction for a machine without a {@code corosync.conf}. */
+    public static NextStart ofFiles(
+            DataDirectory data, Examination.Depth depth, ProgressListener progress)
+            throws IOException {
+        return predict(data, "", Conf.NONE, depth, progress);
+    }
 
     /**
      * Looks at copies of the files, since SQLite changes what lies beside a database when it is
      * read.
      */
-    public static StartDecision of(DataDirectory data, String nodeName, Path hostConfig)
+    public static NextStart predict(
+            DataDirectory data,
+            String nodeName,
+            Conf host,
+            Examination.Depth depth,
+            ProgressListener progress)
             throws IOException {
         NodeRecord node = NodeRecord.of(data);
-        if (node.state().equals(new NodeState.Member(true))) {
-            return StartDecision.refused(StoredMember.servedAlone(data));
-        }
         Path directory = Files.createTempDirectory("jpmxcfs-check");
         DataDirectory copy = new DataDirectory(directory);
+        UnaryOperator<String> original = text -> text.replace(copy.toString(), data.toString());
         try {
             copy(data, node, copy);
-            Recovery recovery = Recovery.withDefaults(copy, told -> {});
-            StartFacts.Stored stored = recovery.examination().examine();
-            return StartDecision.of(
-                    new StartFacts(
-                            nodeName,
-                            Engine.AUTO,
-                            stored,
-                            recovery.examination().storedConf(stored),
-                            Conf.ofHost(hostConfig),
-                            node.state() instanceof NodeState.Member
-                                    ? Optional.of(ClusterFiles.in(copy).load().clusterName())
-                                    : Optional.empty()));
+            boolean isMember = node.state().equals(new NodeState.Member(false));
+            Examination examination =
+                    Recovery.withDefaults(copy, told -> {}, progress).examination();
+            StartFacts.Stored stored =
+                    examination.examine(
+                            isMember ? Optional.of(MarkFile.open(copy.mark())) : Optional.empty(),
+                            depth);
+            Optional<String> cluster =
+                    isMember
+                            ? Optional.of(ClusterFiles.in(copy).load().clusterName())
+                            : Optional.empty();
+            StartDecision decision =
+                    node.state().equals(new NodeState.Member(true))
+                            ? StartDecision.refused(StoredMember.servedAlone(data))
+                            : StartDecision.of(
+                                    new StartFacts(
+                                            nodeName,
+                                            Engine.AUTO,
+                                            stored,
+                                            examination.storedConf(),
+                                            host,
+                                            cluster));
+            DataReport report = examination.report();
+            return new NextStart(
+                    new StartDecision(
+                            decision.tree(),
+                            decision.mode(),
+                            original.apply(decision.summary()),
+                            decision.warnings()),
+                    report.findings().stream().map(original).toList(),
+                    report.readable(),
+                    original.apply(outcome(report, depth)),
+                    report.refusal().isEmpty());
+        } catch (JournalException e) {
+            String reason = original.apply(e.getMessage());
+            return new NextStart(
+                    StartDecision.refused(reason),
+                    List.of(reason),
+                    List.of(),
+                    "a start is refused: " + reason,
+                    false);
         } finally {
             FileTree.delete(directory);
         }
+    }
+
+    /** The findings and the outcome in one line. */
+    public String text() {
+        return Stream.concat(
+                        findings.stream().filter(finding -> !outcome.contains(finding)),
+                        Stream.of(outcome))
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String outcome(DataReport report, Examination.Depth depth) {
+        if (report.refusal().isPresent()) {
+            return "a start is refused: " + report.refusal().get();
+        }
+        String served = "the data directory yields " + report.served();
+        boolean isWhole = depth == Examination.Depth.WHOLE;
+        if (report.openGap().isPresent() && isWhole) {
+            return served + "; the history cannot be repaired: " + report.remedyOfGap();
+        }
+        boolean needsRepair = isWhole ? !report.repairs().isEmpty() : report.openGap().isPresent();
+        return needsRepair
+                ? served + "; with the daemon stopped, run " + report.repairCommand()
+                : served;
     }
 
     private static void copy(DataDirectory data, NodeRecord node, DataDirectory copy)
@@ -68,7 +162,9 @@ public final class NextStart {
             Optional<Path> source = node.source(data, file);
             Path target = copy.path().resolve(file.getFileName());
             boolean isDatabase = file.toString().startsWith(data.database().toString());
-            if (source.isEmpty() || isServed && isDatabase) {
+            // The records of a running daemon may already be ahead of the copy.
+            boolean isRecord = file.equals(data.fingerprint()) || file.equals(data.reached());
+            if (source.isEmpty() || (isServed && (isDatabase || isRecord))) {
                 continue;
             }
             if (isDatabase || file.equals(data.fingerprint())) {

@@ -1,0 +1,110 @@
+package org.jpmxcfs.fuse.data;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.chronicle.JournalFiles;
+import org.jpmxcfs.log.chronicle.JournalInventory;
+import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.materializer.history.Bridge;
+import org.jpmxcfs.materializer.history.HistoryIndexer;
+import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
+import org.jpmxcfs.materializer.sqlite.SqliteStore;
+import org.jpmxcfs.transport.raft.node.MarkFile;
+
+/**
+ * Changes a journal as its {@link DataVerdict} says, for a start and for {@code journal repair}. No
+ * segment is deleted. After a crash at any step, the next verdict leads to the same tree.
+ */
+final class JournalRepair {
+    private final DataDirectory data;
+    private final Examination examination;
+    private final DataVerdict verdict;
+    private final JournalFiles files;
+    private final HistoryIndexer index;
+    private final Instant now;
+    private final List<Path> kept = new ArrayList<>();
+
+    JournalRepair(DataDirectory data, Examination examination, Instant now) {
+        this.data = data;
+        this.examination = examination;
+        this.verdict = examination.verdict();
+        this.files = examination.survey().files();
+        this.index = new HistoryIndexer(data.journal(), data.base());
+        this.now = now;
+    }
+
+    /** Whether {@link #run} may change a file. */
+    boolean isNeeded() {
+        JournalInventory journal = verdict.facts().journal();
+        return !journal.gaps().isEmpty()
+                || !journal.unusable().isEmpty()
+                || verdict.isDatabaseAhead()
+                || isBackupIncomplete();
+    }
+
+    /** The database of a running node's backup lacks the last entries of that backup. */
+    private boolean isBackupIncomplete() {
+        return verdict.facts().databaseIndex().orElse(0)
+                > examination.origin().position().appliedIndex();
+    }
+
+    /** Returns the dated names of the files that were replaced or removed. */
+    List<Path> run(Optional<MarkFile> marks) throws IOException {
+        prepareDatabase();
+        index.dropAfter(files.isForked() ? 0 : verdict.journalEnd());
+        kept.addAll(files.setUnusableAside(now));
+        if (verdict.cut().isPresent()) {
+            kept.addAll(files.cut(verdict.cut().get(), now));
+        }
+        if (!verdict.facts().filled().isEmpty()) {
+            fill(verdict.facts().filled(), examination.bridges(), marks);
+        }
+        files.continueAfter(verdict.openGaps(), verdict.journalEnd());
+        if (!ReadOnlyJournal.isIn(data.journal())) {
+            DatedCopy.put(data.base(), now).ifPresent(kept::add);
+        }
+        return kept;
+    }
+
+    private void prepareDatabase() throws IOException {
+        if (isBackupIncomplete()) {
+            examination
+                    .survey()
+                    .advanceDatabase(
+                            data.database(), verdict.facts().databaseIndex().orElseThrow());
+        }
+        // The journal will reuse indexes that the database holds, and must not seem to continue it.
+        if (verdict.isDatabaseAhead()) {
+            try (SqliteStore store = SqliteStore.open(data.database())) {
+                store.clearJournal();
+            }
+        }
+    }
+
+    private void fill(List<Gap> gaps, List<Bridge> bridges, Optional<MarkFile> marks)
+            throws IOException {
+        NavigableMap<Long, Bridge> byLastIndex = new TreeMap<>();
+        bridges.forEach(bridge -> byLastIndex.put(bridge.lastIndex(), bridge));
+        if (!bridges.isEmpty()) {
+            if (marks.isPresent()) {
+                marks.get().giveUpTo(byLastIndex.lastKey()); // no other member may get a substitute
+            }
+            DerivedDatabase.discard(data.view());
+        }
+        index.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
+        kept.addAll(
+                files.fill(
+                        gaps,
+                        examination.replaced(),
+                        at -> byLastIndex.ceilingEntry(at).getValue().entry(at),
+                        now));
+    }
+}
