@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.data.RandomDamage.Target;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -63,11 +64,31 @@ record HistoryLayout(
         return indexes.subSet(baseIndex, true, lastIndex, true);
     }
 
-    /** The last entries of the harmed segments. */
-    LongSummaryStatistics endsOfHarmed(RandomDamage damage) {
+    /**
+     * Up to this entry, a tree that can be read lies before the first damaged entry. A checkpoint
+     * in a harmed segment may lie after it.
+     */
+    long lastBefore(RandomDamage damage) {
+        return harmed(damage)
+                .mapToLong(
+                        span -> {
+                            Long checkpoint = checkpoints.ceiling(span.first());
+                            return checkpoint == null
+                                    ? span.last()
+                                    : Math.min(span.last(), checkpoint - 1);
+                        })
+                .min()
+                .orElse(lastIndex);
+    }
+
+    /** The first checkpoint after the harmed segments; empty if there is none of either. */
+    Optional<Long> checkpointAfter(RandomDamage damage) {
+        return harmed(damage).map(Span::last).max(Long::compare).map(checkpoints::higher);
+    }
+
+    private Stream<Span> harmed(RandomDamage damage) {
         return damage.harms().stream()
                 .filter(harm -> harm.target() == Target.SEGMENT)
-                .mapToLong(harm -> segments.get(harm.path()).last())
-                .summaryStatistics();
+                .map(harm -> segments.get(harm.path()));
     }
 }

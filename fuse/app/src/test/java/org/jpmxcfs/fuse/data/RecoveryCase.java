@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -287,25 +286,24 @@ final class RecoveryCase {
             Map<Long, TreeImage> after,
             Start first,
             HistoryLayout layout) {
-        LongSummaryStatistics ends = layout.endsOfHarmed(damage);
+        long lastBefore = layout.lastBefore(damage);
         List<Long> earlier =
                 layout.samples().stream()
-                        .takeWhile(index -> index <= ends.getMin() && isRight(before, index))
+                        .takeWhile(index -> index <= lastBefore && isRight(before, index))
                         .toList();
         if (!earlier.isEmpty()) {
             expect(
                     RecoveryProperty.REPAIR_KEEPS_EARLIER_HISTORY,
                     earlier.stream().allMatch(index -> isRight(after, index)));
         }
-        Long checkpoint = layout.checkpoints().higher(ends.getMax());
-        if (checkpoint != null
-                && ends.getCount() > 0
+        Optional<Long> checkpoint = layout.checkpointAfter(damage);
+        if (checkpoint.isPresent()
                 && isNewest(first)
                 && damage.isWithin(Target.SEGMENT, Target.WRITTEN, Target.REACHED)) {
             expect(
                     RecoveryProperty.REPAIR_KEEPS_LATER_HISTORY,
                     layout.samples().stream()
-                            .filter(index -> index >= checkpoint)
+                            .filter(index -> index >= checkpoint.get())
                             .allMatch(
                                     index ->
                                             after.containsKey(index)
