@@ -21,6 +21,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.tree.Attributes;
@@ -61,7 +62,16 @@ final class TreeInference {
         private OptionalInt holder = OptionalInt.empty(); // the first node that set its mtime
         private OptionalLong successor = OptionalLong.empty(); // inode from a transfer, at its path
         private int sizeMin = PLACEHOLDER_BYTES_MIN;
+        private int writtenEnd; // before it was truncated
         private boolean isTruncated;
+
+        /** Notes that the file has all bytes before an offset, and gets some more there. */
+        void extend(int offset, int length) {
+            if (!isTruncated) {
+                sizeMin = offset > writtenEnd ? Math.max(sizeMin, offset) : sizeMin;
+                writtenEnd = Math.max(writtenEnd, offset + length);
+            }
+        }
     }
 
     private record Request(int origin, long id) {}
@@ -206,7 +216,7 @@ final class TreeInference {
         if (size > Limits.FILE_BYTES_MAX) {
             return;
         }
-        node.sizeMin = Math.max(node.sizeMin, (int) size);
+        node.extend((int) size, RemovedContent.contentOf(entry).length);
         node.isTruncated |= entry.mutation() instanceof Mutation.Truncate;
         node.writer = entry.origin();
         node.mtime = entry.timeSeconds();
@@ -483,11 +493,15 @@ final class TreeInference {
                         ? earlier
                         : new Attributes(inode, parent, GUESSED_VERSION, writer, 0, type, name, 0);
             }
+            boolean onlyGrows = later != null && !named.isTruncated && !opened.isTruncated;
             int size = Math.max(named.sizeMin, opened.sizeMin);
-            if (later != null && !named.isTruncated && !opened.isTruncated) {
-                size = isCountable() ? later.size() : Math.max(size, later.size());
-            } else if (earlier != null) {
-                size = Math.max(size, earlier.size());
+            if (onlyGrows && isCountable()) {
+                size = later.size();
+            } else {
+                Attributes similar = onlyGrows ? later : earlier;
+                size = Math.max(size, similar == null ? 0 : similar.size());
+                boolean leavesOneByte = size == Math.max(named.writtenEnd, opened.writtenEnd) + 1;
+                size = leavesOneByte ? Math.min(size + 1, Limits.FILE_BYTES_MAX) : size;
             }
             return new Attributes(
                     inode,
