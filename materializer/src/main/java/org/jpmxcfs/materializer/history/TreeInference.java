@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.history;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,6 +57,7 @@ final class TreeInference {
     /** What the entries do to one node. */
     private static final class Usage {
         private String path; // after the entries; null if it is removed, or known by inode only
+        private long creatingStep; // 0 if it is old
         private long lastStep; // counted from 1; 0 if there is none
         private int writer; // after that step, as the mtime
         private long mtime;
@@ -95,7 +97,7 @@ final class TreeInference {
     private long stepCount;
     private long countableSteps = Long.MAX_VALUE; // those before a transfer or another gap
     private Entry previousStep;
-    private OptionalLong versionByWrite = OptionalLong.empty();
+    private OptionalLong versionByInode = OptionalLong.empty();
 
     TreeInference(Tree before, long gapEnd, Tree anchor, HistoryIndex history) {
         this.gapEnd = gapEnd;
@@ -153,8 +155,8 @@ final class TreeInference {
                         && entry.mutation() instanceof Mutation.Write
                         && previousStep.origin() == entry.origin()
                         && previousStep.by().pid() == entry.by().pid();
-        if (writesNewFile && versionByWrite.isEmpty() && isCountable()) {
-            versionByWrite = OptionalLong.of(inode - stepCount);
+        if (writesNewFile && versionByInode.isEmpty() && isCountable()) {
+            versionByInode = OptionalLong.of(inode - stepCount);
         }
         if (byInode.size() > Limits.TREE_NODES_MAX) {
             byInode.pollLastEntry(); // old nodes have the lowest inodes
@@ -172,7 +174,9 @@ final class TreeInference {
         }
         if (mutation instanceof Mutation.Create || mutation instanceof Mutation.MakeDirectory) {
             boolean exists = byPath.getOrDefault(path, Optional.empty()).isPresent();
-            return exists ? Optional.empty() : Optional.of(place(new Usage(), path));
+            Usage created = new Usage();
+            created.creatingStep = stepCount + 1;
+            return exists ? Optional.empty() : Optional.of(place(created, path));
         }
         Optional<Usage> node = find(path);
         if (node.isPresent() && mutation instanceof Mutation.Rename rename) {
@@ -237,16 +241,27 @@ final class TreeInference {
         if (!(part instanceof Transfer.Committed)) {
             return;
         }
-        countableSteps = Math.min(countableSteps, stepCount);
+        long newestReplaced = 0; // the step that created it
         for (Transfer committed : openTransfer) {
             if (committed instanceof Transfer.Dropped dropped) {
                 LongStream.of(dropped.inodes()).forEach(droppedInodes::add);
             } else if (committed instanceof Transfer.Row row && row.inode() != 0) {
                 transferredInodes.add(row.inode());
-                replace(pathOf(new Location(row.parent(), row.name())), new Usage())
-                        .ifPresent(replaced -> replaced.successor = OptionalLong.of(row.inode()));
+                Optional<Usage> replaced =
+                        replace(pathOf(new Location(row.parent(), row.name())), new Usage());
+                if (replaced.isPresent()) {
+                    replaced.get().successor = OptionalLong.of(row.inode());
+                    newestReplaced = Math.max(newestReplaced, replaced.get().creatingStep);
+                }
             }
         }
+        if (versionByInode.isEmpty()
+                && isCountable()
+                && newestReplaced > 0
+                && !droppedInodes.isEmpty()) {
+            versionByInode = OptionalLong.of(Collections.max(droppedInodes) - newestReplaced);
+        }
+        countableSteps = Math.min(countableSteps, stepCount);
         openTransfer.clear();
     }
 
@@ -303,11 +318,12 @@ final class TreeInference {
 
     /**
      * The versions that the tree may have had. Each is a later version less the steps up to it: the
-     * inode of the first new file, the first row that lasts until the anchor, the anchor's root.
+     * inode by which a write or a transfer names a new file, the first row that lasts until the
+     * anchor, the anchor's root.
      */
     Set<Long> versions() {
         Set<Long> versions = new LinkedHashSet<>();
-        versionByWrite.ifPresent(versions::add);
+        versionByInode.ifPresent(versions::add);
         byPath.values().stream()
                 .flatMap(Optional::stream)
                 .filter(node -> node.lastStep > 0 && node.lastStep <= countableSteps)

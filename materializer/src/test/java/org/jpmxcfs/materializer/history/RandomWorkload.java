@@ -28,7 +28,7 @@ final class RandomWorkload {
 
     private RandomWorkload(Random random) {
         this.random = random;
-        this.isByInode = random.nextBoolean();
+        this.isByInode = random.nextLong() % 2 == 0; // the first boolean is the same for near seeds
     }
 
     static List<Entry> entries(Random random, int countMin) {
