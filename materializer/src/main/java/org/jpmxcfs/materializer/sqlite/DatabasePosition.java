@@ -81,6 +81,12 @@ public record DatabasePosition(
                     rows.getLong(2),
                     rows.getLong(3),
                     rows.getLong(4));
+        } catch (IllegalArgumentException e) {
+            throw new SQLException(
+                    "jpmxcfs_state has no valid journal id",
+                    null,
+                    SQLiteErrorCode.SQLITE_CORRUPT.code,
+                    e);
         }
     }
 

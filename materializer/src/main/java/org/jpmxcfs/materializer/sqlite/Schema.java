@@ -151,10 +151,10 @@ final class Schema {
         }
     }
 
-    /** The first column of a query, sorted. */
+    /** The first column of a query, sorted. In a damaged file any column may be NULL. */
     static Set<String> strings(Connection connection, String query) throws SQLException {
         Set<String> strings = new TreeSet<>();
-        forEachRow(connection, query, row -> strings.add(row.getString(1)));
+        forEachRow(connection, query, row -> strings.add(String.valueOf(row.getString(1))));
         return strings;
     }
 

@@ -85,6 +85,13 @@ public final class StoreException extends IOException {
                     isOfIndex(cause) && WalSpaceCheck.isDiskFull(file)
                             ? full(file, cause)
                             : unreadable(file, cause);
+            // SQLite has no checksums, and takes a damaged schema or header for another one.
+            case SQLITE_ERROR ->
+                    detail(cause)
+                                    .matches(
+                                            ".*(no such column|has no column|unsupported file format).*")
+                            ? damaged(file, detail(cause), cause)
+                            : unreadable(file, cause);
             default -> unreadable(file, cause);
         };
     }
