@@ -384,6 +384,8 @@ class ArchitectureTest {
                 .doNotHaveSimpleName("StrayFiles")
                 .and()
                 .doNotHaveSimpleName("SnapshotFiles")
+                .and()
+                .doNotHaveSimpleName("DatabaseFingerprint")
                 .should()
                 .callMethod(Files.class, "move", Path.class, Path.class, CopyOption[].class)
                 .because("a crash must leave the old file or the new one: use DurableFiles")

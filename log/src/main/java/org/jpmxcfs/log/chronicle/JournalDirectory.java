@@ -47,7 +47,7 @@ final class JournalDirectory {
     static final int CLOSE_MARK_BYTES = 4;
     private static final String SUFFIX = ".cq4";
     private static final String COMPRESSED_SUFFIX = ".gz";
-    private static final String ASIDE = ".damaged-";
+    static final String ASIDE = ".damaged-";
     private static final String NAME_FORM = "yyyyMMdd-HHmm";
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern(NAME_FORM).withZone(ZoneOffset.UTC);

@@ -134,8 +134,8 @@ public final class JournalFiles {
     // --- reading --------------------------------------------------------------------------------
 
     /**
-     * Reads the newest segment, those with entries after the covered index, and those that precede
-     * a missing one.
+     * Reads the newest segment, those with entries after the covered index, and those that look
+     * incomplete or precede a missing one.
      *
      * @param baseIndex the entries after this one are expected. Damage in segments that hold only
      *     earlier ones makes those segments stale
@@ -170,9 +170,11 @@ public final class JournalFiles {
         return record -> progress.accept(RecordCodec.index(record));
     }
 
-    private static boolean isCovered(Segment segment, Segment next, long coveredIndex) {
+    private static boolean isCovered(Segment segment, Segment next, long coveredIndex)
+            throws IOException {
         return next.start().number() == segment.start().number() + 1
-                && next.start().firstIndex() - 1 <= coveredIndex;
+                && next.start().firstIndex() - 1 <= coveredIndex
+                && SegmentScan.looksClosed(segment.file());
     }
 
     private void add(Segment segment, long baseIndex) {
@@ -304,6 +306,18 @@ public final class JournalFiles {
 
     // --- repairing ------------------------------------------------------------------------------
 
+    /** The files that repairs have kept under dated names. */
+    public static List<Path> keptIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(
+                            file -> file.getFileName().toString().contains(JournalDirectory.ASIDE))
+                    .toList();
+        }
+    }
+
     /** Gives the unusable files of the last {@link #check} dated names, and returns these. */
     public List<Path> setUnusableAside(Instant now) throws IOException {
         List<Path> kept = new ArrayList<>();
@@ -346,7 +360,7 @@ public final class JournalFiles {
                             ballot,
                             Math.min(committedIndex, lastIndex));
             Path copy = directory.resolve(JournalDirectory.COPYING);
-            SegmentCopy.writeEmpty(next, copy);
+            Repair.SegmentCopy.writeEmpty(next, copy);
             DurableFiles.move(copy, JournalDirectory.fileOf(directory, next.cycle()));
         }
     }
@@ -387,7 +401,7 @@ public final class JournalFiles {
                     Repair.mark(directory); // a vote may be lost
                 }
                 Path copy = directory.resolve(JournalDirectory.COPYING);
-                SegmentCopy.write(segment, end, replaced, substitutes, copy);
+                Repair.SegmentCopy.write(segment, end, replaced, substitutes, copy);
                 Path file = JournalDirectory.fileOf(directory, segment.cycle());
                 Repair.exchange(file, copy, now).ifPresent(kept::add);
             }

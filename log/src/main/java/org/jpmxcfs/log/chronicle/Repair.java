@@ -1,7 +1,10 @@
 package org.jpmxcfs.log.chronicle;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +13,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.util.FileTree;
 
 /** Keeps the good part of a damaged journal. After a crash it can be repeated. */
 final class Repair {
@@ -120,5 +128,96 @@ final class Repair {
         }
         SegmentFile.close(copy, end);
         return copy;
+    }
+
+    /**
+     * Writes a damaged or missing segment again: its intact records, with substitutes for entries.
+     */
+    static final class SegmentCopy {
+        private final OutputStream out;
+        private final List<EntryRange> replaced;
+        private final LongFunction<Entry> substitutes;
+        private final RecordCodec codec = new RecordCodec();
+        private final ByteBuffer frame =
+                ByteBuffer.allocate(RecordCodec.RECORD_BYTES_MAX).order(ByteOrder.LITTLE_ENDIAN);
+        private long lastIndex; // entries up to this one are written or skipped
+
+        private SegmentCopy(
+                OutputStream out, List<EntryRange> replaced, LongFunction<Entry> substitutes) {
+            this.out = out;
+            this.replaced = replaced;
+            this.substitutes = substitutes;
+        }
+
+        /**
+         * Writes a closed segment to {@code target}, and syncs it. A gap outside the replaced
+         * ranges remains one.
+         *
+         * @param end index of the first entry of the next segment
+         */
+        static void write(
+                Segment segment,
+                long end,
+                List<EntryRange> replaced,
+                LongFunction<Entry> substitutes,
+                Path target)
+                throws IOException {
+            Files.deleteIfExists(target);
+            Files.createFile(target, FileTree.OWNER_FILE);
+            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target))) {
+                new SegmentCopy(out, replaced, substitutes).copy(segment, end);
+            } catch (IOException e) {
+                Files.delete(target); // it may have filled the disk
+                throw e;
+            }
+            SegmentFile.close(target, Files.size(target));
+        }
+
+        /** Writes a segment that has no file yet, with nothing but its first record. */
+        static void writeEmpty(Segment segment, Path target) throws IOException {
+            write(
+                    segment,
+                    segment.start().firstIndex(),
+                    List.of(),
+                    Map.<Long, Entry>of()::get,
+                    target);
+        }
+
+        private void copy(Segment segment, long end) throws IOException {
+            lastIndex = segment.start().firstIndex() - 1;
+            put(frame, codec.encodeStart(segment.start(), frame));
+            if (segment.exists()) {
+                new SegmentWalk(0).read(segment, 0, record -> copyRecord(record, end));
+            }
+            substituteUpTo(end - 1);
+        }
+
+        private void copyRecord(ByteBuffer record, long end) throws IOException {
+            long index = RecordCodec.index(record);
+            if (index < end && RecordCodec.kind(record) != RecordCodec.STARTED) {
+                substituteUpTo(index);
+                if (!RecordCodec.isEntry(record) || lastIndex < index) {
+                    put(record, record.limit());
+                }
+                lastIndex = index;
+            }
+        }
+
+        private void substituteUpTo(long index) throws IOException {
+            for (EntryRange range : replaced) {
+                long last = Math.min(index, range.last());
+                for (long next = Math.max(lastIndex + 1, range.first()); next <= last; next++) {
+                    put(frame, codec.encodeEntry(substitutes.apply(next), frame));
+                    lastIndex = next;
+                }
+            }
+        }
+
+        /** Writes a record as a document; {@link SegmentScan} describes the form. */
+        private void put(ByteBuffer record, int length) throws IOException {
+            ByteBuffer document = ByteBuffer.allocate(Integer.BYTES + ((length + 3) & ~3));
+            document.order(ByteOrder.LITTLE_ENDIAN).putInt(length).put(record.slice(0, length));
+            out.write(document.array());
+        }
     }
 }

@@ -113,6 +113,16 @@ final class SegmentScan implements AutoCloseable {
         return new SegmentScan(SegmentBytes.open(file), offset);
     }
 
+    /** Whether a segment is compressed, or its last bytes are the closing mark. */
+    static boolean looksClosed(Path file) throws IOException {
+        if (JournalDirectory.isCompressed(file)) {
+            return true;
+        }
+        try (SegmentScan scan = open(file, Math.max(0, file.toFile().length() - WORD_BYTES))) {
+            return scan.isClosed();
+        }
+    }
+
     /** Opens the file that Chronicle wrote, even if there is a compressed one. */
     static SegmentScan openUncompressed(Path file) throws IOException {
         return new SegmentScan(SegmentBytes.PlainSegment.open(file), 0);

@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.history;
 
 import java.util.List;
 import java.util.Objects;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Transfer;
@@ -32,6 +33,10 @@ public record Bridge(long firstIndex, long lastIndex, List<Entry> ending, boolea
     /** Whether a transfer is that of a bridge. */
     static boolean isBegunBy(Transfer.Begun begun) {
         return begun.source() == Transfer.Source.DATABASE && begun.reason().startsWith(REASON);
+    }
+
+    public EntryRange entries() {
+        return new EntryRange(firstIndex, lastIndex);
     }
 
     /** The substitute for one of its entries. */

@@ -1,5 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,8 +35,29 @@ record OpenStorage(Recovery.Opened opened, Optional<MarkFile> marks) implements 
                 NodeState.isMember(data)
                         ? Optional.of(MarkFile.open(data.mark()))
                         : Optional.empty();
-        return new OpenStorage(
-                new Recovery(data, SETTINGS, BootId.read(), clock, notices).open(marks), marks);
+        OpenStorage node =
+                new OpenStorage(
+                        new Recovery(data, SETTINGS, BootId.read(), clock, notices).open(marks),
+                        marks);
+        try {
+            if (marks.isPresent()) {
+                node.readAsRaftDoes(marks.get());
+            }
+            return node;
+        } catch (IOException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    private void readAsRaftDoes(MarkFile mark) throws IOException {
+        long outlined = mark.outlinedIndex() <= journal().lastIndex() ? mark.outlinedIndex() : 0;
+        long first = Math.max(Math.max(mark.mark().index() + 1, outlined), journal().firstIndex());
+        try (JournalReader reader = journal().reader(first)) {
+            for (long index = first; index <= journal().lastIndex(); index++) {
+                assertEquals(index, reader.next().index());
+            }
+        }
     }
 
     ChronicleJournal journal() {

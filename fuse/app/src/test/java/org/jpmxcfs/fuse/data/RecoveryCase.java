@@ -159,9 +159,13 @@ final class RecoveryCase {
         long index = start.tree().map(backup.of()::indexOf).orElse(-1L);
         boolean isEvident =
                 !backup.of().equals(life) || life.writtenIndex() > backup.databaseIndex();
+        boolean isKept =
+                index > backup.lastIndex()
+                        || (start.isRefused() && start.text().contains("journal repair"));
         expect(
                 RecoveryProperty.UNPACKED_BACKUP_IS_SERVED,
-                index >= backup.databaseIndex() && (index <= backup.lastIndex() || !isEvident));
+                (index >= backup.databaseIndex() && index <= backup.lastIndex())
+                        || (isKept && !isEvident));
     }
 
     /** Judges the tree and the notices of the first start after the damage. */

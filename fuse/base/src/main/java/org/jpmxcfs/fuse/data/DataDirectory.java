@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.DatedCopy;
+import org.jpmxcfs.log.chronicle.JournalFiles;
 import org.jpmxcfs.materializer.history.HistoryIndex;
 
 /** The directory where a node keeps its state: the one place that knows the names of its files. */
@@ -142,7 +143,9 @@ public record DataDirectory(Path path) {
     /** Dated copies of trees and journals, and stray files: they are kept as they were found. */
     public List<Path> keptCopies() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
-            return files.filter(file -> DatedCopy.isOne(file) || file.equals(stray()))
+            return Stream.concat(
+                            files.filter(file -> DatedCopy.isOne(file) || file.equals(stray())),
+                            JournalFiles.keptIn(journal()).stream())
                     .sorted()
                     .toList();
         }

@@ -120,7 +120,7 @@ public final class DataReport {
     }
 
     /** The tree that is served, such as "the tree as of entry 7 (2026-01-31 12:00:00)". */
-    public String tree() {
+    private String tree() {
         if (verdict.servedIndex().isEmpty()) {
             return "the tree of config.db";
         }
@@ -142,13 +142,28 @@ public final class DataReport {
         if (verdict.facts().database() == DatabaseVerdict.CHANGED) {
             return "";
         }
-        return verdict.cut().isPresent() || verdict.isDatabaseAhead()
-                ? "it is not known whether later changes existed"
-                : "no later entry is known, but no clean stop confirms that";
+        if (verdict.cut().isPresent()
+                || verdict.isDatabaseAhead()
+                || !journal.unusable().isEmpty()) {
+            return "it is not known whether later changes existed";
+        }
+        return isUsable() ? "" : "no later entry is known, but no clean stop confirms that";
+    }
+
+    /**
+     * The entries whose changes are in the served tree, and that the repair takes from the history.
+     */
+    List<EntryRange> lostHistory() {
+        return verdict.isDatabaseAhead()
+                ? List.of(
+                        new EntryRange(
+                                verdict.journalEnd() + 1,
+                                verdict.facts().databaseIndex().orElseThrow()))
+                : replaced;
     }
 
     /** The entries that are known to be lost. */
-    public Optional<String> loss() {
+    Optional<String> loss() {
         return verdict.missing()
                 .map(
                         range ->
@@ -262,7 +277,7 @@ public final class DataReport {
 
     /** What to do about a gap that no repair can close. */
     public String remedyOfGap() {
-        return "put the file back from a backup, or to begin a new history, "
+        return "put the file back from a backup, or repeat the repair after further changes; to begin a new history instead, "
                 + (verdict.facts().member().isPresent()
                         ? remedyOfMember(data)
                         : "start and stop the node, then run "

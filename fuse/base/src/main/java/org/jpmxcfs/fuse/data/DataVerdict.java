@@ -76,6 +76,7 @@ record DataVerdict(
         boolean isComplete =
                 isJudged
                         && cut.isEmpty()
+                        && journal.unusable().isEmpty()
                         && journal.isStopped()
                         && found.evidence().isStopped()
                         && known == end
@@ -138,7 +139,8 @@ record DataVerdict(
         long state = found.coveredIndex().getAsLong();
         boolean isNew = found.journal().isAbsent(); // it will begin after the state
         long before = isNew ? state : found.journal().firstIndex() - 1;
-        long firstRead = Math.max(member.markIndex() + 1, member.outlinedIndex());
+        long outlined = member.outlinedIndex() <= end ? member.outlinedIndex() : 0;
+        long firstRead = Math.max(member.markIndex() + 1, outlined);
         return before <= Math.min(state, member.outlinedIndex())
                 && Math.max(state, member.markIndex()) <= (isNew ? state : end)
                 && open.stream().allMatch(gap -> !gap.hasEntries() || gap.last() < firstRead);
@@ -181,6 +183,11 @@ record DataVerdict(
     /** Whether the journal stays in use, after its repair. */
     boolean keepsJournal() {
         return action != Action.BEGIN_JOURNAL && action != Action.REJOIN && action != Action.REFUSE;
+    }
+
+    /** Whether {@code config.db} is an earlier state of this node that was put back. */
+    boolean isOlderCopy() {
+        return facts.database() == DatabaseVerdict.CHANGED && facts.databaseIndex().isPresent();
     }
 
     /** Whether {@code config.db} is served, and holds entries that the journal has lost. */

@@ -143,6 +143,14 @@ final class DatabaseFingerprint {
         }
     }
 
+    /** Replaces the record that a backup has brought by that of the database before it. */
+    void recordReplaced(UUID journal) throws IOException {
+        if (reachedIndex(journal) > appliedIndex(journal)) {
+            write(openLine(journal, reachedIndex(journal)));
+            DurableFiles.sync(file);
+        }
+    }
+
     private static List<String> openLine(UUID journal, long appliedIndex) {
         return List.of("open", journal.toString(), Long.toString(appliedIndex), "0", "0");
     }

@@ -109,15 +109,11 @@ public final class Examination {
         return bridges;
     }
 
-    List<EntryRange> replaced() {
-        return bridges.stream()
-                .map(bridge -> new EntryRange(bridge.firstIndex(), bridge.lastIndex()))
-                .toList();
-    }
-
     /** The verdict in words. Use it before the journal changes. */
     public DataReport report() {
-        return new DataReport(verdict, data, obstacle, replaced(), index -> survey.timeOf(index));
+        List<EntryRange> replaced =
+                bridges.stream().filter(Bridge::isLoss).map(Bridge::entries).toList();
+        return new DataReport(verdict, data, obstacle, replaced, index -> survey.timeOf(index));
     }
 
     /** Finds out what {@link StartDecision} needs, see {@link StartFacts}. */
@@ -236,6 +232,12 @@ public final class Examination {
                 WITHOUT_TREE.contains(found.kind()) ? Continuation.NO_JOURNAL : continuation();
         DatabaseVerdict database =
                 imposed.isPresent() ? imposed.get() : judgeDatabase(continuation, depth);
+        if (database == DatabaseVerdict.USABLE
+                && continuation == Continuation.NEXT
+                && member.isEmpty()
+                && survey.rebuildsPastGapAfter(found.position().appliedIndex())) {
+            database = DatabaseVerdict.DAMAGED;
+        }
         OptionalLong databaseIndex = databaseIndex(database, continuation);
         OptionalLong rebuiltIndex = OptionalLong.empty();
         if (database == DatabaseVerdict.USABLE) {
@@ -247,25 +249,24 @@ public final class Examination {
         }
         if (depth == Depth.WHOLE) {
             survey.checkAfter(-1);
-        } else if (depth == Depth.PREDICTION && member.isPresent()) {
+        } else if (member.isPresent() && (depth != Depth.START || rebuiltIndex.isPresent())) {
             survey.checkAfter(member.get().outlinedIndex() - 1);
         }
-        DataFacts.Evidence evidence =
-                survey.files()
-                        .journal()
-                        .map(id -> evidence(id, database))
-                        .orElse(DataFacts.Evidence.NONE);
         return new DataFacts(
                 database,
                 databaseIndex,
                 survey.inventory(),
                 rebuiltIndex,
                 List.of(),
-                evidence,
+                evidence(database),
                 member);
     }
 
-    private DataFacts.Evidence evidence(UUID journal, DatabaseVerdict database) {
+    private DataFacts.Evidence evidence(DatabaseVerdict database) {
+        if (survey.files().journal().isEmpty()) {
+            return DataFacts.Evidence.NONE;
+        }
+        UUID journal = survey.files().journal().get();
         long synced =
                 Math.max(
                         0,

@@ -130,7 +130,7 @@ record JournalBase(Path file, long index) {
             return Optional.empty();
         }
         return Optional.of(
-                "%s, the tree that the journal begins with, was %s. It now holds the tree as of entry %d; what was before cannot be shown any more.%s"
+                "%s, the tree that the journal begins with, was %s. The history now begins after entry %d; what was before cannot be shown any more.%s"
                         .formatted(
                                 data.base(),
                                 trouble,

@@ -15,6 +15,7 @@ import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.materializer.history.Bridge;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
+import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.transport.raft.node.MarkFile;
@@ -47,19 +48,20 @@ final class JournalRepair {
         return !journal.gaps().isEmpty()
                 || !journal.unusable().isEmpty()
                 || verdict.isDatabaseAhead()
-                || isBackupIncomplete();
-    }
-
-    /** The database of a running node's backup lacks the last entries of that backup. */
-    private boolean isBackupIncomplete() {
-        return verdict.facts().databaseIndex().orElse(0)
-                > examination.origin().position().appliedIndex();
+                || verdict.isOlderCopy()
+                || verdict.missing().isPresent();
     }
 
     /** Returns the dated names of the files that were replaced or removed. */
     List<Path> run(Optional<MarkFile> marks) throws IOException {
         prepareDatabase();
         index.dropAfter(files.isForked() ? 0 : verdict.journalEnd());
+        if (verdict.missing().isPresent()
+                || verdict.isDatabaseAhead()
+                || !examination.bridges().isEmpty()) {
+            DerivedDatabase.discard(
+                    data.view()); // other entries take the place of some that it has
+        }
         kept.addAll(files.setUnusableAside(now));
         if (verdict.cut().isPresent()) {
             kept.addAll(files.cut(verdict.cut().get(), now));
@@ -75,11 +77,24 @@ final class JournalRepair {
     }
 
     private void prepareDatabase() throws IOException {
-        if (isBackupIncomplete()) {
-            examination
-                    .survey()
-                    .advanceDatabase(
-                            data.database(), verdict.facts().databaseIndex().orElseThrow());
+        if (verdict.isOlderCopy()) {
+            long served = verdict.servedIndex().orElseThrow();
+            // The database in the backup of a running node lacks the last entries of that backup.
+            if (served > examination.origin().position().appliedIndex()) {
+                examination.survey().advanceDatabase(data.database(), served);
+            }
+            // The segment that shows the backup's end is about to change.
+            new DatabaseFingerprint(data).recordReplaced(files.journal().orElseThrow());
+        }
+        long reached = examination.origin().position().appliedIndex();
+        // No replay can begin inside a bridge.
+        if (verdict.action() == DataVerdict.Action.REBUILD
+                && examination.bridges().stream()
+                        .anyMatch(
+                                bridge ->
+                                        bridge.firstIndex() <= reached
+                                                && reached < bridge.lastIndex())) {
+            Backups.exchange(data.rebuilt(), data.database(), now).ifPresent(kept::add);
         }
         // The journal will reuse indexes that the database holds, and must not seem to continue it.
         if (verdict.isDatabaseAhead()) {
@@ -93,17 +108,14 @@ final class JournalRepair {
             throws IOException {
         NavigableMap<Long, Bridge> byLastIndex = new TreeMap<>();
         bridges.forEach(bridge -> byLastIndex.put(bridge.lastIndex(), bridge));
-        if (!bridges.isEmpty()) {
-            if (marks.isPresent()) {
-                marks.get().giveUpTo(byLastIndex.lastKey()); // no other member may get a substitute
-            }
-            DerivedDatabase.discard(data.view());
+        if (!bridges.isEmpty() && marks.isPresent()) {
+            marks.get().giveUpTo(byLastIndex.lastKey()); // no other member may get a substitute
         }
         index.dropAfter(files.firstIndexMovedBy(gaps.get(0)) - 1);
         kept.addAll(
                 files.fill(
                         gaps,
-                        examination.replaced(),
+                        bridges.stream().map(Bridge::entries).toList(),
                         at -> byLastIndex.ceilingEntry(at).getValue().entry(at),
                         now));
     }

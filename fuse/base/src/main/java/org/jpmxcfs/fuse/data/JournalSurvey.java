@@ -179,6 +179,20 @@ final class JournalSurvey {
         return OptionalLong.of(index);
     }
 
+    /**
+     * Whether a gap prevents a replay from this entry, but a later checkpoint gives the last tree.
+     */
+    boolean rebuildsPastGapAfter(long index) throws IOException {
+        boolean isCutOff =
+                checkAfter(index).gaps().stream()
+                        .anyMatch(
+                                gap ->
+                                        gap.hasEntries()
+                                                && gap.last() > index
+                                                && !gap.isOpenEnded());
+        return isCutOff && failureOf(() -> replayFromCheckpoint(inventory.lastIndex())).isEmpty();
+    }
+
     /** Why {@link #rebuild} has found no tree. */
     String fault() {
         return fault;

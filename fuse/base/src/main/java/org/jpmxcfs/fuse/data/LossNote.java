@@ -1,9 +1,9 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
@@ -12,7 +12,10 @@ import org.jpmxcfs.log.util.FailureText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last loss that a recovery has found. {@code health} reports it until its file is deleted. */
+/**
+ * What recoveries have lost, a line each. {@code health} reports the last one until the file is
+ * deleted.
+ */
 public final class LossNote {
     private static final Logger LOG = LoggerFactory.getLogger(LossNote.class);
 
@@ -27,7 +30,8 @@ public final class LossNote {
     public static LossNote in(DataDirectory data) {
         Path file = data.lossNote();
         try {
-            return new LossNote(file, Files.readString(file).lines().findFirst());
+            return new LossNote(
+                    file, Files.readString(file).lines().reduce((earlier, later) -> later));
         } catch (IOException none) {
             return new LossNote(file, Optional.empty());
         }
@@ -39,7 +43,9 @@ public final class LossNote {
                 "the recovery of %tF %<tT was incomplete: %s%n"
                         .formatted(now.atZone(ZoneId.systemDefault()), loss);
         try {
-            DurableFiles.replace(data.lossNote(), line.getBytes(StandardCharsets.UTF_8));
+            Files.writeString(
+                    data.lossNote(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            DurableFiles.sync(data.lossNote());
         } catch (IOException e) {
             LOG.warn("{} cannot be written: {}", data.lossNote(), FailureText.of(e));
         }

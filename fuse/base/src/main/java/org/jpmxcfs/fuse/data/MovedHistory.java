@@ -8,6 +8,7 @@ import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
+import org.jpmxcfs.materializer.sqlite.Backups;
 
 /**
  * The history of a machine that changes between pmxcfs with an observer and this program in its
@@ -40,6 +41,8 @@ public final class MovedHistory {
     /** Takes the history beside the database of pmxcfs, which runs, if there is none here. */
     public static void beside(DataDirectory ofPmxcfs, DataDirectory data) throws IOException {
         if (isWanted(ofPmxcfs, data)) {
+            // That of an earlier observer would have to replay all that the service has recorded.
+            Backups.discard(data.database());
             move(ofPmxcfs, data);
         }
     }

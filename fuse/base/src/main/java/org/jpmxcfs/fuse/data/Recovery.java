@@ -240,8 +240,10 @@ public final class Recovery {
                     case UNREADABLE -> " cannot be read";
                     case BAD_ROWS -> " was damaged: rows were not as they had been written";
                     default ->
-                            " was changed by another program, and this node is a member of a cluster,"
-                                    + " which must have the same tree as the others";
+                            examination.verdict().facts().database() == DatabaseVerdict.DAMAGED
+                                    ? " could not be used"
+                                    : " was changed by another program, and this node is a member of a cluster,"
+                                            + " which must have the same tree as the others";
                 };
     }
 
@@ -282,6 +284,13 @@ public final class Recovery {
             return;
         }
         DataReport report = examination.report();
+        report.lostHistory()
+                .forEach(
+                        range ->
+                                LossNote.write(
+                                        data,
+                                        "the history lacks " + range.text(),
+                                        clock.instant()));
         noteLoss();
         JournalRepair repair = new JournalRepair(data, examination, clock.instant());
         boolean isNeeded = repair.isNeeded();
@@ -329,7 +338,7 @@ public final class Recovery {
         String reason =
                 cause.isDatabaseAhead()
                         ? "newer than the damaged journal"
-                        : cause.servedIndex().isPresent()
+                        : cause.isOlderCopy()
                                 ? "replaced by an older copy"
                                 : "changed by another program";
         try (DatabaseReader changed = DatabaseReader.openEdited(database)) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jpmxcfs.fuse.machine.SyslogPosition;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -57,8 +58,9 @@ record StorageOpening(
                 ChronicleJournal.open(
                         examination.journalConfig().withCoveredIndex(checkedIndex), clock);
         try {
-            // A checkpoint of a lost entry must not stand for the next entry with its index.
+            // What is recorded of a lost entry must not apply to the next entry with its index.
             new HistoryIndexer(data.journal(), data.base()).dropAfter(journal.lastIndex());
+            SyslogPosition.rewind(data.syslogPosition(), journal.lastIndex());
             long finalIndex = settle(journal, store.position().appliedIndex());
             MaterializerConfig config =
                     MaterializerConfig.withFlushDelay((int) settings.flushDelay().toMillis());

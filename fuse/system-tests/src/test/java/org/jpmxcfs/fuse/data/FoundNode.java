@@ -72,7 +72,7 @@ final class FoundNode {
     private String point(String call) throws IOException {
         try (Stream<Path> files = Files.walk(dir)) {
             String names = files.map(dir::relativize).sorted().toList() + call;
-            return names.replace(dir.toString(), "").replaceAll("[0-9]+", "");
+            return names.replace(dir.toString(), "").replaceAll("[0-9a-f-]{36}|[0-9]+", "");
         }
     }
 
@@ -168,7 +168,39 @@ final class FoundNode {
         Path newest = DamagedFiles.newest(dir);
         List<DamagedFiles.Stored> entries = DamagedFiles.entries(newest);
         DamagedFiles.flip(newest, entries.get(entries.size() - 2).at() + 40);
-        last = 0; // the old journal is kept, and a new one begins
+        last = 0; // too few entries follow the gap to bridge it
+    }
+
+    void loseMiddleSegment() throws IOException {
+        for (String name : List.of("lost", "later")) {
+            try (StoredNode node = StoredNode.open(dir)) {
+                node.write(name, 8);
+                last = node.lastIndex();
+            }
+        }
+        Files.delete(DamagedFiles.segments(dir).get(1));
+    }
+
+    void loseNewestSegment() throws IOException {
+        try (StoredNode node = StoredNode.open(dir)) {
+            node.write(GUEST, "cores: 4");
+        }
+        Files.delete(DamagedFiles.newest(dir));
+    }
+
+    /** The backup is of a running node, and overwrites a segment that has grown since. */
+    void unpackBackup() throws IOException {
+        Path backup = Path.of(dir + ".backup");
+        try (StoredNode node = StoredNode.withoutTimedFlush(dir)) {
+            node.write(GUEST, "cores: 4");
+            last = node.lastIndex();
+            node.copyTo(backup);
+            node.write(GUEST, "cores: 5");
+        }
+        try (StoredNode node = StoredNode.open(dir)) {
+            node.write(GUEST, "cores: 6");
+        }
+        CommandRun.of("cp", "--archive", backup + "/.", dir.toString()).requireSuccess();
     }
 
     void leaveHalfAnEntry() throws IOException {
@@ -201,6 +233,7 @@ final class FoundNode {
         becomeMember();
         Files.writeString(database(), "nothing that SQLite could read");
         Files.delete(dir.resolve("base.db"));
+        Files.delete(new DataDirectory(dir).emptyStart());
         last = 0;
     }
 

@@ -105,6 +105,9 @@ class StartCrashIT {
                 of("damaged by the disk after a crash", null, FoundNode::damageAfterKill),
                 of("without a journal", null, FoundNode::deleteJournal),
                 of("damaged journal, all stored", null, FoundNode::damageJournal),
+                of("middle segment missing", null, FoundNode::loseMiddleSegment),
+                of("newest segment missing", null, FoundNode::loseNewestSegment),
+                of("backup unpacked over it", null, FoundNode::unpackBackup),
                 new Case("unsynced end cut off", null, "boot-2", FoundNode::leaveHalfAnEntry),
                 of("member, config.db changed", null, FoundNode::editMember),
                 of("member, state lost", null, FoundNode::loseStateOfMember));

@@ -12,7 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AutoClose;
@@ -49,6 +52,37 @@ class EditedDatabaseIT {
 
         daemon.umount();
         daemon.requireIntact();
+    }
+
+    @Test
+    void shouldReportALostSegmentInHealthUntilItIsAcknowledged() throws Exception {
+        // given
+        daemon = Daemon.of(EditedDatabaseIT.class);
+        for (String name : List.of("kept.cfg", "lost.cfg")) {
+            daemon.start();
+            put(name, "text");
+            daemon.umount();
+        }
+        Files.delete(daemon.data("config.db"));
+        try (Stream<Path> files = Files.list(daemon.data("journal"))) {
+            Files.delete(
+                    files.filter(file -> file.toString().endsWith(".cq4"))
+                            .max(Comparator.naturalOrder())
+                            .orElseThrow());
+        }
+
+        // when
+        daemon.tryStart().requireSuccess();
+
+        // then
+        assertTrue(Files.exists(daemon.mount("kept.cfg")));
+        assertTrue(health().contains(" are lost; check the configuration"), health());
+        Files.delete(daemon.data("recovery-loss"));
+        assertFalse(health().contains("are lost"), health());
+    }
+
+    private String health() throws Exception {
+        return daemon.run("health", daemon.mount().toString()).out();
     }
 
     /** Leaves it stopped. */
