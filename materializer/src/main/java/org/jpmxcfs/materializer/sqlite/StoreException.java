@@ -69,6 +69,10 @@ public final class StoreException extends IOException {
     }
 
     static StoreException of(Path file, SQLException cause) {
+        if (cause instanceof SQLiteException sqlite
+                && sqlite.getResultCode() == SQLiteErrorCode.SQLITE_IOERR_SHORT_READ) {
+            return damaged(file, "the file is truncated", cause);
+        }
         SQLiteErrorCode code = primaryCode(cause);
         return switch (code) {
             case SQLITE_FULL -> full(file, cause);
