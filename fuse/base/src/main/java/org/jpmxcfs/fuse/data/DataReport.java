@@ -134,7 +134,9 @@ public final class DataReport {
 
     private String completeness() {
         if (verdict.isComplete()) {
-            return "nothing is lost";
+            return journal.gaps().isEmpty()
+                    ? "nothing is lost"
+                    : "no change is missing in that tree";
         }
         if (verdict.facts().member().isPresent()) {
             return "the cluster has any later changes";

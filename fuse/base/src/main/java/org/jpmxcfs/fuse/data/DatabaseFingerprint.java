@@ -72,9 +72,10 @@ final class DatabaseFingerprint {
         return isOfJournal ? Long.parseLong(line.get(2)) : -1;
     }
 
-    /** Whether the record says that the database was closed cleanly, beside this journal. */
+    /** Whether the database was closed cleanly beside this journal, and no other one was in use. */
     boolean isClosed(UUID journal) {
-        return read().containsAll(List.of(CLOSED, journal.toString()));
+        return read().containsAll(List.of(CLOSED, journal.toString()))
+                && reachedNames().stream().allMatch(name -> name.startsWith(journal + "."));
     }
 
     /** As {@link #appliedIndex}, but not taken back by a backup that was unpacked here. */

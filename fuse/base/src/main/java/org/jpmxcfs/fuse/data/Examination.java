@@ -1,15 +1,11 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.UUID;
 import org.jpmxcfs.fuse.data.DataFacts.RaftMember;
 import org.jpmxcfs.fuse.data.DataVerdict.Action;
@@ -23,20 +19,12 @@ import org.jpmxcfs.log.audit.AuditChain;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.chronicle.JournalInventory;
 import org.jpmxcfs.log.chronicle.JournalInventory.Gap;
-import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
-import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.Bridge;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
-import org.jpmxcfs.materializer.sqlite.DatabaseOrigin.Kind;
-import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
-import org.jpmxcfs.materializer.sqlite.StoreException;
-import org.jpmxcfs.materializer.tree.Attributes;
-import org.jpmxcfs.materializer.tree.Tree;
-import org.jpmxcfs.materializer.tree.TreeLoader;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,10 +35,6 @@ public final class Examination {
 
     /** A start leaves older gaps to a repair: bridging one replays all entries after it. */
     private static final long BRIDGED_AT_START = 500_000;
-
-    /** Databases whose verdict does not depend on the journal. */
-    private static final Set<Kind> WITHOUT_TREE =
-            EnumSet.of(Kind.MISSING, Kind.UNREADABLE, Kind.FOREIGN, Kind.NEWER);
 
     /** How much is read. */
     public enum Depth {
@@ -162,7 +146,7 @@ public final class Examination {
         judge(marks, Depth.START);
     }
 
-    private Stored stored() {
+    private Stored stored() throws IOException {
         DatabaseVerdict database = verdict.facts().database();
         JournalInventory journal = verdict.facts().journal();
         // A first start that was killed may have left a journal without an entry.
@@ -170,7 +154,9 @@ public final class Examination {
                 survey != null
                         && journal.gaps().isEmpty()
                         && journal.lastIndex() == 0
-                        && verdict.facts().evidence().syncedIndex() == 0;
+                        && verdict.facts().evidence().syncedIndex() == 0
+                        && JournalBase.positionOf(data.rebuilt()).treeVersion()
+                                <= SqliteStore.UNTOUCHED_VERSION;
         if (isEmpty
                 && database == DatabaseVerdict.MISSING
                 && member.map(RaftMember::markIndex).orElse(0L) == 0) {
@@ -184,18 +170,21 @@ public final class Examination {
     }
 
     private void judge(Optional<MarkFile> marks, Depth depth) throws IOException {
-        found = readOrigin();
+        found = DatabaseSurvey.readOrigin(data);
         member = marks.map(file -> RaftMember.of(file, found.position().appliedIndex()));
         obstacle = "";
         bridges = List.of();
+        DataFacts.Evidence evidence;
         try {
             survey = new JournalSurvey(data, journalConfig, found.position(), member, progress);
+            // Before the entries are read, since a running daemon advances both.
+            evidence = survey.files().journal().map(this::evidence).orElse(DataFacts.Evidence.NONE);
             survey.checkAfter(JournalSurvey.NEWEST_ONLY);
         } catch (JournalException e) {
             judgeWithoutJournal(e);
             return;
         }
-        DataFacts facts = collect(depth);
+        DataFacts facts = collect(depth, evidence);
         verdict = DataVerdict.of(facts);
         if (!verdict.openGaps().isEmpty()
                 && facts.coveredIndex().isPresent()
@@ -227,18 +216,12 @@ public final class Examination {
                                 member));
     }
 
-    private DataFacts collect(Depth depth) throws IOException {
-        Continuation continuation =
-                WITHOUT_TREE.contains(found.kind()) ? Continuation.NO_JOURNAL : continuation();
-        DatabaseVerdict database =
-                imposed.isPresent() ? imposed.get() : judgeDatabase(continuation, depth);
-        if (database == DatabaseVerdict.USABLE
-                && continuation == Continuation.NEXT
-                && member.isEmpty()
-                && survey.rebuildsPastGapAfter(found.position().appliedIndex())) {
-            database = DatabaseVerdict.DAMAGED;
-        }
-        OptionalLong databaseIndex = databaseIndex(database, continuation);
+    private DataFacts collect(Depth depth, DataFacts.Evidence evidence) throws IOException {
+        DatabaseSurvey file = new DatabaseSurvey(data, found, survey, member);
+        DatabaseVerdict database = imposed.isPresent() ? imposed.get() : file.judge(depth);
+        found = file.origin();
+        obstacle = file.obstacle();
+        OptionalLong databaseIndex = file.index(database);
         OptionalLong rebuiltIndex = OptionalLong.empty();
         if (database == DatabaseVerdict.USABLE) {
             survey.checkAfter(databaseIndex.orElse(JournalSurvey.NEWEST_ONLY));
@@ -258,15 +241,11 @@ public final class Examination {
                 survey.inventory(),
                 rebuiltIndex,
                 List.of(),
-                evidence(database),
+                evidence,
                 member);
     }
 
-    private DataFacts.Evidence evidence(DatabaseVerdict database) {
-        if (survey.files().journal().isEmpty()) {
-            return DataFacts.Evidence.NONE;
-        }
-        UUID journal = survey.files().journal().get();
+    private DataFacts.Evidence evidence(UUID journal) {
         long synced =
                 Math.max(
                         0,
@@ -274,7 +253,7 @@ public final class Examination {
                                 fingerprint.appliedIndex(journal),
                                 fingerprint.reachedIndex(journal)));
         boolean isStopped = fingerprint.isClosed(journal);
-        if (member.isEmpty() && !(isStopped && database == DatabaseVerdict.USABLE)) {
+        if (member.isEmpty() && fingerprint.trace() != Trace.UNTOUCHED) {
             try {
                 synced = Math.max(synced, AuditChain.lastIndexIn(data.journal(), journal));
             } catch (IOException e) {
@@ -301,181 +280,6 @@ public final class Examination {
                                                 .allMatch(bridge -> bridge.lastIndex() <= lastMax));
         bridges = planned.orElse(List.of());
         return planned.isPresent() ? gaps : List.of();
-    }
-
-    // --- the database ---------------------------------------------------------------------------
-
-    /** The rows of an untouched database are checked when they are read, not in advance. */
-    private DatabaseOrigin readOrigin() throws IOException {
-        if (fingerprint.trace() != Trace.UNTOUCHED) {
-            return DatabaseOrigin.of(data.database());
-        }
-        DatabasePosition position = JournalBase.positionOf(data.database());
-        boolean isAsRecorded =
-                position.journalId()
-                        .filter(id -> fingerprint.appliedIndex(id) == position.appliedIndex())
-                        .isPresent();
-        return isAsRecorded
-                ? new DatabaseOrigin(Kind.OURS, position)
-                : new DatabaseOrigin(Kind.UNREADABLE, DatabasePosition.NONE);
-    }
-
-    private DatabaseVerdict judgeDatabase(Continuation journal, Depth depth) throws IOException {
-        Trace trace = fingerprint.trace();
-        boolean isImported =
-                journal != Continuation.NEXT
-                        || found.position().appliedIndex() > survey.inventory().lastIndex();
-        if (trace == Trace.UNTOUCHED
-                && found.kind() == Kind.OURS
-                && isImported
-                && journal != Continuation.NO_JOURNAL) {
-            found = DatabaseOrigin.of(data.database());
-        }
-        if (trace == Trace.UNKNOWN
-                && found.kind() == Kind.EDITED
-                && journal == Continuation.NEXT
-                && hasBadRowsOnly()) {
-            found = new DatabaseOrigin(Kind.BAD_ROWS, found.position());
-        }
-        DatabaseVerdict database = DatabaseVerdict.of(trace, found.kind(), journal);
-        if (database != DatabaseVerdict.USABLE) {
-            return database;
-        }
-        try {
-            requireJournalOfDatabase();
-            if (found.kind() != Kind.PMXCFS
-                    && (found.kind() != Kind.OURS || depth != Depth.START)) {
-                try (SqliteStore store = SqliteStore.open(data.database())) {
-                    store.load(new TreeLoader());
-                }
-            }
-        } catch (StoreException e) {
-            if (e.reason() == StoreException.Reason.DAMAGED) {
-
-                return DatabaseVerdict.DAMAGED;
-            }
-            obstacle =
-                    (member.isPresent() ? e.withoutImport(DataReport.remedyOfMember(data)) : e)
-                            .getMessage();
-        }
-        return database;
-    }
-
-    /** A database alone is a valid state. With a base, the journal may be on a missing disk. */
-    private void requireJournalOfDatabase() throws IOException {
-        if (survey.inventory().isAbsent()
-                && found.position().journalId().isPresent()
-                && (Files.exists(data.base()) || ReadOnlyJournal.isIn(data.journal()))) {
-            throw new StoreException(
-                    StoreException.Reason.MISMATCH,
-                    "%s holds no journal, but %s continues one up to entry %d"
-                            .formatted(
-                                    data.journal(),
-                                    data.database(),
-                                    found.position().appliedIndex()),
-                    "put it back, or continue from the database alone by "
-                            + Backups.importCommand(data.database(), data.database()),
-                    null);
-        }
-    }
-
-    private OptionalLong databaseIndex(DatabaseVerdict database, Continuation journal)
-            throws IOException {
-        boolean isRelated = journal != Continuation.UNRELATED || member.orElseThrow().isReplacing();
-        if (database == DatabaseVerdict.USABLE && obstacle.isEmpty() && isRelated) {
-            return OptionalLong.of(found.position().appliedIndex());
-        }
-        boolean isBackup =
-                database == DatabaseVerdict.CHANGED
-                        && journal == Continuation.OLDER_COPY
-                        && found.kind() == Kind.OURS
-                        && member.isEmpty();
-        return isBackup ? OptionalLong.of(endOfBackup()) : OptionalLong.empty();
-    }
-
-    /**
-     * Whether the rows differ from what the journal says only as a failing disk leaves them. It
-     * keeps the length of a content and fills it with other bytes, or brings back a page as it was
-     * before. An administrator writes text, adds rows and deletes them.
-     */
-    private boolean hasBadRowsOnly() {
-        try (DatabaseReader reader = DatabaseReader.openEdited(data.database())) {
-            List<String> leftOut = new ArrayList<>();
-            Tree present = reader.loadEdited(leftOut);
-            long index = found.position().appliedIndex();
-            return leftOut.isEmpty()
-                    && survey.readTree(data.base(), index, then -> hasBadRowsOnly(then, present));
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("{}: its rows cannot be compared with the journal", data.database(), e);
-            return false;
-        }
-    }
-
-    private static boolean hasBadRowsOnly(Tree written, Tree present) {
-        return written.nodeCount() == present.nodeCount()
-                && written.version() == present.version()
-                && written.entries().stream().allMatch(row -> isSameOrBad(row, written, present));
-    }
-
-    private static boolean isSameOrBad(Attributes row, Tree written, Tree present) {
-        Attributes found = present.get(row.inode());
-        if (found == null) {
-            return false;
-        }
-        if (found.version() < row.version()) {
-            return true;
-        }
-        if (!found.equals(row) || row.isDirectory()) {
-            return found.equals(row);
-        }
-        byte[] before = written.content(row.inode()).toBytes();
-        byte[] after = present.content(row.inode()).toBytes();
-        return Arrays.equals(before, after) || (Names.isText(before) && !Names.isText(after));
-    }
-
-    private Continuation continuation() throws IOException {
-        JournalInventory journal = survey.inventory();
-        if (journal.journal().isEmpty()) {
-            return Continuation.NO_JOURNAL;
-        }
-        UUID id = journal.journal().get();
-        DatabasePosition position = found.position();
-        long index = position.appliedIndex();
-        if (!position.follows(id)) {
-            if (isFirstStart(position, journal)) {
-                return Continuation.NEXT;
-            }
-            return member.isPresent() ? Continuation.UNRELATED : Continuation.OF_ANOTHER_NODE;
-        }
-        // A database that merely lags has all entries that it was ever recorded to hold.
-        long reached =
-                member.isPresent()
-                        ? index
-                        : Math.max(fingerprint.reachedIndex(id), journal.firstIndex() - 1);
-        boolean isOlder =
-                index < fingerprint.appliedIndex(id)
-                        || (index < reached && endOfBackup() < reached);
-        return isOlder ? Continuation.OLDER_COPY : Continuation.NEXT;
-    }
-
-    /** Whether a start has begun the journal, and was killed before the database recorded that. */
-    private static boolean isFirstStart(DatabasePosition position, JournalInventory journal) {
-        boolean isUntouched =
-                position.appliedIndex() == 0
-                        && position.treeVersion() == SqliteStore.UNTOUCHED_VERSION;
-        return position.journalId().isEmpty()
-                && journal.firstIndex() == position.appliedIndex() + 1
-                && (isUntouched || journal.lastIndex() < journal.firstIndex());
-    }
-
-    /** The last entry of the backup that the database is part of; its own if it came back alone. */
-    private long endOfBackup() throws IOException {
-        long index = found.position().appliedIndex();
-        boolean isAlone =
-                fingerprint.appliedIndex(found.position().journalId().orElseThrow()) > index;
-        return isAlone || index + 1 < survey.inventory().firstIndex()
-                ? index
-                : survey.files().endOfBackup(index);
     }
 
     /** Whether a database that lags may instead be a backup that has left no sign. */

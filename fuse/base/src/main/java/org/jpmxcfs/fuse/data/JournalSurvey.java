@@ -25,7 +25,6 @@ import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.history.Replayer;
 import org.jpmxcfs.materializer.history.Timeline;
-import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.StoreException;
@@ -272,19 +271,17 @@ final class JournalSurvey {
             return Optional.empty();
         }
         try {
-            if (!database.equals(data.rebuilt())) {
-                Backups.copyWhole(database, data.rebuilt()); // it may have a write-ahead log
-            }
-            long reached = DatabaseOrigin.requireIntact(data.rebuilt()).position().appliedIndex();
+            long reached = DatabaseOrigin.requireIntact(database).position().appliedIndex();
             // A database ends before a transfer that is not committed.
             return unreadable.get(unreadable.size() - 1).last() > reached
+                            || reached > inventory.lastIndex()
                     ? Optional.empty()
                     : BridgePlanner.plan(
                             entries(),
                             id(),
                             base.get().file(),
                             index(),
-                            data.rebuilt(),
+                            database,
                             unreadable,
                             progress);
         } catch (IOException e) {

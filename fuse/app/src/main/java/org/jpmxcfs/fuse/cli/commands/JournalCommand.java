@@ -35,6 +35,7 @@ import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -187,6 +188,9 @@ public final class JournalCommand extends CommandGroup {
         NextStart next;
         try (ProgressLine progress = ProgressLine.on(err(), "reading the journal")) {
             next = NextStart.ofFiles(data, Examination.Depth.WHOLE, progress);
+        } catch (IOException e) {
+            // The verdict needs temporary space and the node's other files; the checksums do not.
+            next = NextStart.unknown(firstDamage(data).stream().toList(), FailureText.of(e));
         }
         boolean isIntact = next.findings().isEmpty();
         String verdict = isIntact ? "intact" : next.outcome();
@@ -286,13 +290,17 @@ public final class JournalCommand extends CommandGroup {
 
     /** Reads the repaired journal back. */
     private static void requireIntact(DataDirectory data) throws IOException {
-        Optional<Damage> left =
-                ChronicleJournal.summarize(JournalConfig.of(data.journal(), BootId.read()))
-                        .damage();
+        Optional<String> left = firstDamage(data);
         if (left.isPresent()) {
             throw new UserException(
                     "the repair has left damage (%s): run 'jpmxcfs journal verify'"
-                            .formatted(left.get().sentence()));
+                            .formatted(left.get()));
         }
+    }
+
+    private static Optional<String> firstDamage(DataDirectory data) throws IOException {
+        return ChronicleJournal.summarize(JournalConfig.of(data.journal(), BootId.read()))
+                .damage()
+                .map(Damage::sentence);
     }
 }

@@ -127,6 +127,16 @@ public record NextStart(
         }
     }
 
+    /** Stands for a prediction that has failed. */
+    public static NextStart unknown(List<String> findings, String reason) {
+        return new NextStart(
+                StartDecision.refused(reason),
+                findings,
+                List.of(),
+                "the next start cannot be predicted: " + reason,
+                false);
+    }
+
     /** The findings and the outcome in one line. */
     public String text() {
         return Stream.concat(
@@ -169,6 +179,8 @@ public record NextStart(
             }
             if (isDatabase || file.equals(data.fingerprint())) {
                 Files.copy(source.get(), target, StandardCopyOption.COPY_ATTRIBUTES);
+                // The copy has microseconds, and a start compares nanoseconds.
+                Files.setLastModifiedTime(target, Files.getLastModifiedTime(source.get()));
             } else {
                 Files.createSymbolicLink(target, source.get().toAbsolutePath());
             }
