@@ -331,14 +331,22 @@ final class IndexPart {
             }
             filter = new BitSet(Integer.highestOneBit(2 * nameCount + 1) * FILTER_BITS_A_NAME);
             for (int place = 0; place < nameCount; place++) {
-                filter.set(bitOf(AtomicWrites.targetOf(nameAt(place))));
+                int hash = AtomicWrites.targetOf(nameAt(place)).hashCode();
+                filter.set(bitOf(hash));
+                filter.set(bitOf(rehash(hash)));
             }
         }
-        return filter.get(bitOf(target));
+        int hash = target.hashCode();
+        return filter.get(bitOf(hash)) && filter.get(bitOf(rehash(hash)));
     }
 
-    private int bitOf(String target) {
-        return target.hashCode() & (filter.size() - 1);
+    private int bitOf(int hash) {
+        return hash & (filter.size() - 1);
+    }
+
+    /** Fibonacci hashing, with its best bits lowest. */
+    private static int rehash(int hash) {
+        return Integer.reverse(hash * 0x9E37_79B9);
     }
 
     boolean names(String name) {
