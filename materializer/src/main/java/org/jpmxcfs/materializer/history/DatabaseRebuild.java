@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
@@ -18,6 +19,7 @@ public final class DatabaseRebuild {
     private final EntrySource entries;
     private final UUID journalId;
     private final Base base;
+    private final boolean readsAhead;
 
     /** The state before the entries. */
     @FunctionalInterface
@@ -30,10 +32,12 @@ public final class DatabaseRebuild {
      * Starts from the last committed state of a database, or from an empty tree if it is missing.
      */
     public DatabaseRebuild(EntrySource entries, UUID journalId, Path base) {
-        this(entries, journalId, target -> copy(base, target));
+        this(entries, journalId, target -> copy(base, target), /* readsAhead= */ false);
     }
 
-    DatabaseRebuild(EntrySource entries, UUID journalId, Base base) {
+    /** Reading ahead takes a second processor, which work in the background should not. */
+    DatabaseRebuild(EntrySource entries, UUID journalId, Base base, boolean readsAhead) {
+        this.readsAhead = readsAhead;
         this.entries = entries;
         this.journalId = journalId;
         this.base = base;
@@ -140,7 +144,10 @@ public final class DatabaseRebuild {
                     store.flush(changes);
                     store.checkpoint(); // otherwise its log grows with the length of the history
                 };
-        try (Replayer replayer = new Replayer(tree, entries.reader(start + 1), sink)) {
+        JournalReader reader = entries.reader(start + 1);
+        try (Replayer replayer =
+                new Replayer(
+                        tree, readsAhead ? new ReadAhead(reader, end - start) : reader, sink)) {
             replayer.to(end, progress);
             replayer.handOver();
             return end;

@@ -287,8 +287,7 @@ public final class Timeline implements AutoCloseable {
             throws IOException {
         requireHeld(index);
         if (!writeFromCheckpoint(target, index, List.of(), progress, /* isBackup= */ true)) {
-            new DatabaseRebuild(entries, journalId, this::copyBase)
-                    .exportTo(target, index, progress);
+            fullReplay().exportTo(target, index, progress);
         }
         return index;
     }
@@ -326,8 +325,7 @@ public final class Timeline implements AutoCloseable {
             if (base != null) {
                 DatabaseOrigin.requireIntact(baseFile);
             }
-            new DatabaseRebuild(entries, journalId, this::copyBase)
-                    .write(target, index, progress, /* isBackup= */ false);
+            fullReplay().write(target, index, progress, /* isBackup= */ false);
         }
     }
 
@@ -376,6 +374,10 @@ public final class Timeline implements AutoCloseable {
                         StoreException.Reason.DAMAGED,
                         "%s is missing, and %s".formatted(baseFile, lack))
                 : new IOException(lack);
+    }
+
+    private DatabaseRebuild fullReplay() {
+        return new DatabaseRebuild(entries, journalId, this::copyBase, /* readsAhead= */ true);
     }
 
     private boolean copyBase(Path target) throws StoreException {

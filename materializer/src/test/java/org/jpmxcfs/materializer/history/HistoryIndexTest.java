@@ -263,6 +263,26 @@ class HistoryIndexTest {
     }
 
     @Test
+    void shouldReplayWithoutAnIndexUpToALostSegment() throws IOException {
+        // given
+        createFilesUpTo(2_500);
+        long last = journal.lastIndex();
+        int lost = journal.stat().segments().size();
+        for (int i = 0; i < 2; i++) {
+            journal.endSegment();
+            createFilesUpTo(journal.lastIndex() + 1);
+        }
+        store(dir.resolve("expected.db"), last);
+        Files.delete(segmentFile(lost));
+        // when
+        try (Timeline plain = Timeline.open(journal, journal.id(), base, null)) {
+            plain.rebuild(dir.resolve("actual.db"), last, List.of(), ProgressListener.NONE);
+        }
+        // then
+        assertRebuilt();
+    }
+
+    @Test
     void shouldNotTakeAnEditedContentFromADatabase() throws IOException, SQLException {
         // given
         writeThreeSegments();

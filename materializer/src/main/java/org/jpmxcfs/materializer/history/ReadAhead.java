@@ -1,0 +1,88 @@
+package org.jpmxcfs.materializer.history;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.WorkBudget;
+
+/**
+ * Reads entries on a second thread, a batch ahead of the caller. Inflating and decoding them takes
+ * as long as applying them. It provides no positions.
+ */
+final class ReadAhead implements JournalReader {
+    private static final int BATCH_ENTRIES_MAX = 1 << 10;
+    private static final int BATCH_BYTES_MAX = 1 << 20;
+
+    private final JournalReader reader;
+    private final ExecutorService thread =
+            Executors.newSingleThreadExecutor(DaemonThreads.factory("read-ahead"));
+    private long unreadCount; // owned by that thread
+    private Iterator<Entry> batch = Collections.emptyIterator();
+    private CompletableFuture<List<Entry>> nextBatch;
+
+    /** Takes ownership of a reader, and reads no more than {@code count} entries from it. */
+    ReadAhead(JournalReader reader, long count) {
+        this.reader = reader;
+        this.unreadCount = count;
+        this.nextBatch = CompletableFuture.supplyAsync(this::readBatch, thread);
+    }
+
+    /** An unreadable entry fails its whole batch. */
+    @Override
+    public Entry next() throws JournalException {
+        if (!batch.hasNext()) {
+            WorkBudget.check();
+            try {
+                batch = nextBatch.join().iterator();
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof JournalException unreadable) {
+                    throw unreadable;
+                }
+                throw new JournalException(
+                        JournalException.Reason.FAILED,
+                        "cannot read the journal: " + e.getCause(),
+                        e);
+            }
+            nextBatch = CompletableFuture.supplyAsync(this::readBatch, thread);
+        }
+        return batch.hasNext() ? batch.next() : null;
+    }
+
+    private List<Entry> readBatch() {
+        List<Entry> entries = new ArrayList<>();
+        int bytes = 0;
+        try {
+            while (unreadCount > 0
+                    && entries.size() < BATCH_ENTRIES_MAX
+                    && bytes < BATCH_BYTES_MAX) {
+                Entry entry = reader.next();
+                if (entry == null) {
+                    break;
+                }
+                entries.add(entry);
+                bytes += RemovedContent.contentOf(entry).length;
+                unreadCount--;
+            }
+            return entries;
+        } catch (JournalException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        nextBatch.exceptionally(unneeded -> List.of()).join();
+        reader.close();
+    }
+}
