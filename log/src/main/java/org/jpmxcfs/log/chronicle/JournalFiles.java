@@ -87,7 +87,9 @@ public final class JournalFiles {
     private void select(Path file, SegmentScan.First first, Optional<UUID> journal) {
         SegmentStart start = first.start();
         if (start == null && selected.isEmpty()) {
-            if (!first.isUnfinished() || !damagedEnd.isEmpty()) {
+            if (!first.isUnfinished()
+                    || JournalDirectory.isCompressed(file)
+                    || !damagedEnd.isEmpty()) {
                 damagedEnd.put(file, first.found().newestIndexAfter());
             }
         } else if (start == null || !start.journal().equals(journal.orElseThrow())) {

@@ -186,9 +186,7 @@ public final class Examination {
         }
         DataFacts facts = collect(depth, evidence);
         verdict = DataVerdict.of(facts);
-        if (!verdict.openGaps().isEmpty()
-                && facts.coveredIndex().isPresent()
-                && !verdict.isDatabaseAhead()) {
+        if (!verdict.openGaps().isEmpty() && verdict.keepsJournal() && !verdict.isDatabaseAhead()) {
             verdict = DataVerdict.of(facts.withFilled(bridge(depth)));
         }
     }
@@ -273,7 +271,7 @@ public final class Examination {
         // After its outline, a member takes terms and members from the entries themselves.
         long lastMax = member.map(RaftMember::outlinedIndex).orElse(Long.MAX_VALUE);
         Optional<List<Bridge>> planned =
-                survey.bridge(gaps, isUsable ? data.database() : data.rebuilt())
+                survey.bridge(gaps, isUsable ? verdict.servedIndex() : OptionalLong.empty())
                         .filter(
                                 all ->
                                         all.stream()

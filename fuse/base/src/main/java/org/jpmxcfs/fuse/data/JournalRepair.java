@@ -88,7 +88,8 @@ final class JournalRepair {
         }
         long reached = examination.origin().position().appliedIndex();
         // No replay can begin inside a bridge.
-        if (verdict.action() == DataVerdict.Action.REBUILD
+        if (verdict.action() != DataVerdict.Action.IMPORT
+                && examination.origin().position().journalId().isPresent()
                 && examination.bridges().stream()
                         .anyMatch(
                                 bridge ->

@@ -260,8 +260,14 @@ final class JournalSurvey {
 
     // --- bridging -------------------------------------------------------------------------------
 
-    /** Substitutes for the entries of gaps that a database covers; empty if there are none. */
-    Optional<List<Bridge>> bridge(List<Gap> gaps, Path database) {
+    /**
+     * Substitutes for the entries of covered gaps, which lead to the tree in {@link
+     * DataDirectory#rebuilt}; empty if there are none.
+     *
+     * @param advancedTo if present, that tree is first made of {@code config.db} and the entries up
+     *     to this one
+     */
+    Optional<List<Bridge>> bridge(List<Gap> gaps, OptionalLong advancedTo) {
         List<EntryRange> unreadable =
                 gaps.stream().filter(Gap::hasEntries).map(Gap::entries).toList();
         if (unreadable.isEmpty()) {
@@ -270,7 +276,11 @@ final class JournalSurvey {
         if (base.isEmpty()) {
             return Optional.empty();
         }
+        Path database = data.rebuilt();
         try {
+            if (advancedTo.isPresent()) {
+                advanceDatabase(database, advancedTo.getAsLong());
+            }
             long reached = DatabaseOrigin.requireIntact(database).position().appliedIndex();
             // A database ends before a transfer that is not committed.
             return unreadable.get(unreadable.size() - 1).last() > reached

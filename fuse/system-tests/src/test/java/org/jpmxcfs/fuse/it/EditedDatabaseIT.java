@@ -235,7 +235,8 @@ class EditedDatabaseIT {
         } finally {
             other.destroyForcibly().waitFor();
         }
-        assertEquals("", daemon.tryStart().requireSuccess().err());
+        String notice = daemon.tryStart().requireSuccess().err();
+        assertTrue(notice.contains("was brought up to date"), notice);
         assertEquals("z", get("later.cfg"));
     }
 
