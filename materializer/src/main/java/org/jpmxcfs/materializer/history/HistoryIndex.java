@@ -7,8 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -273,16 +276,13 @@ public final class HistoryIndex {
     }
 
     /**
-     * An entry since which a file of the stored state of {@code index} is unchanged.
+     * An entry since which a temporary file of the stored state of {@code index} is unchanged.
      *
      * <p>A crashed service leaves a temporary file, whose changes every later part may omit. A
      * search through them would replay the journal, so the stored states are compared first.
      */
     long unchangedSince(String name, Attributes file, long index) {
-        String target = AtomicWrites.targetOf(name);
-        if (target.equals(name)) {
-            return index;
-        }
+
         // Only a transfer can change a content and keep the attributes, and it is never omitted.
         int named = firstUpTo(index);
         while (named > 0 && parts.get(named).isIntact() && !parts.get(named).names(name)) {
@@ -295,6 +295,28 @@ public final class HistoryIndex {
                         .toList();
         int first = BinarySearch.firstFrom(states.size(), i -> !holds(states.get(i), file));
         return first == states.size() ? index : lastIndexOf(states.get(first));
+    }
+
+    /**
+     * For each path, the end of the newest part up to {@code index} that names it, or is damaged;
+     * else the base. One pass replaces a search through the parts for each.
+     */
+    Map<String, Long> lastNamed(List<String> paths, long index) {
+        Set<String> left = new HashSet<>(paths);
+        Map<String, Long> found = new HashMap<>();
+        int at = firstUpTo(index);
+        for (; at >= 0 && !left.isEmpty() && parts.get(at).isIntact(); at--) {
+            WorkBudget.check();
+            IndexPart part = parts.get(at);
+            for (String path : part.paths().toList()) {
+                if (left.remove(path)) {
+                    found.put(path, part.lastIndex());
+                }
+            }
+        }
+        long unread = at < 0 ? floor : Math.min(index, parts.get(at).lastIndex());
+        left.forEach(path -> found.put(path, unread));
+        return found;
     }
 
     private boolean holds(Path stateFile, Attributes file) {

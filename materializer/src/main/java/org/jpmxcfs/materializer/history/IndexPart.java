@@ -349,6 +349,11 @@ final class IndexPart {
         return Integer.reverse(hash * 0x9E37_79B9);
     }
 
+    /** All paths that have changed, including files whose changes are omitted. */
+    Stream<String> paths() {
+        return IntStream.range(0, nameCount).mapToObj(this::nameAt);
+    }
+
     boolean names(String name) {
         return isName(firstNameFrom(name), name);
     }

@@ -31,12 +31,17 @@ final class IndexedContents {
     /** The most parts of a transfer beside its rows: begin, common version, root, commit. */
     private static final int OTHER_PARTS = 4;
 
+    /** From this many files of a state on, the changes of all are located at once. */
+    private static final int MANY_FILES = 8;
+
     private final Timeline timeline;
     private final EntryLookup entries;
     private final Map<Long, Tree> trees = new HashMap<>(); // by their last entries
     // What each transfer brought, by its last entry and the inode.
     private final Map<Long, Map<Long, byte[]>> transferred = new HashMap<>();
     private long transferredBytes;
+    private int fileCount; // of the state that were read
+    private Map<String, Long> lastNamed = Map.of();
 
     IndexedContents(Timeline timeline) {
         this(timeline, timeline.source()::entry);
@@ -47,7 +52,7 @@ final class IndexedContents {
         this.entries = entries;
     }
 
-    /** The contents of the files of a stored state. */
+    /** The contents of the files of a stored state. An instance serves one state. */
     ContentSource of(StateFile state) {
         return inode -> {
             try {
@@ -65,7 +70,14 @@ final class IndexedContents {
         }
         Attributes file = state.get(inode);
         HistoryIndex changes = timeline.historyIndex();
-        return read(changes, path, changes.unchangedSince(path, file, state.index()), inode)
+        if (++fileCount == MANY_FILES) {
+            lastNamed = changes.lastNamed(state.paths(), state.index());
+        }
+        long since =
+                AtomicWrites.targetOf(path).equals(path)
+                        ? lastNamed.getOrDefault(path, state.index())
+                        : changes.unchangedSince(path, file, state.index());
+        return read(changes, path, since, inode)
                 .flatMap(PathVersion::content)
                 .filter(content -> content.length == file.size())
                 .orElseThrow(() -> timeline.lackOf(path));

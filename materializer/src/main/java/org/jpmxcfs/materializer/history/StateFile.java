@@ -137,6 +137,11 @@ final class StateFile {
         return above == null ? row.name() : above + '/' + row.name();
     }
 
+    /** The paths of all nodes. Requires {@link #load}. */
+    List<String> paths() {
+        return rows.keySet().stream().map(this::pathOf).toList();
+    }
+
     /** The attributes of a node; null if it does not exist. Requires {@link #load}. */
     Attributes get(long inode) {
         return rows.get(inode);

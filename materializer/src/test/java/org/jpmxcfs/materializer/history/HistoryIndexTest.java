@@ -381,7 +381,7 @@ class HistoryIndexTest {
                 tables(dir.resolve("actual.db"), "checksum"));
     }
 
-    /** Fills the ledger and the cluster log. */
+    /** Fills the ledger and the cluster log, and adds files that only a transfer changes. */
     private void writeRequests(Random random) throws IOException {
         for (int i = 0; i < 5; i++) {
             long index = journal.lastIndex() + 1;
@@ -395,6 +395,10 @@ class HistoryIndexTest {
                             1_000 * (1_000 + index),
                             AUTHOR,
                             line));
+            for (String name : List.of("first" + index, "second" + index)) {
+                append(new Mutation.Create(Location.of(name)));
+                append(new Mutation.Write(Location.of(name), 0, bytes(random)));
+            }
         }
     }
 
