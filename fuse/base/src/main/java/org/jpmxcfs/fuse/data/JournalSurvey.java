@@ -229,7 +229,12 @@ final class JournalSurvey {
                     throw new UserException(gap.sentence());
                 }
             }
-            past.rebuild(data.rebuilt(), index, List.of(data.database()), progress);
+            // After a switch, the observer's database has most contents at hand.
+            List<Path> databases =
+                    data.equals(DataDirectory.OF_SYSTEM)
+                            ? List.of(DataDirectory.OBSERVED.database(), data.database())
+                            : List.of(data.database());
+            past.rebuild(data.rebuilt(), index, databases, progress);
         }
     }
 

@@ -15,6 +15,7 @@ import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.MaterializerConfig;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
@@ -79,7 +80,7 @@ record StorageOpening(
                 JournalBase.renew(data, journal, materializer, clock).ifPresent(notices);
             }
             JournalBase.noteIfEmpty(data, journal);
-            materializer.enableRepair(data.base(), clock);
+            materializer.enableRepair(data.base(), HistoryIndex.in(data.journal()), clock);
             journal.setSyncRule(materializer.syncRule());
             // Until another tree is in place, the record describes the file that it replaces.
             if (store.file().equals(data.database())) {
