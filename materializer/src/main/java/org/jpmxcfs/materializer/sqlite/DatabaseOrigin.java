@@ -30,6 +30,8 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
         EDITED
     }
 
+    private static final int PAGE_BYTES_MIN = 512;
+
     private static final String DELETED =
             "SELECT s.inode FROM jpmxcfs_sums s LEFT JOIN tree t ON t.inode = s.inode"
                     + " WHERE t.inode IS NULL ORDER BY s.inode";
@@ -43,6 +45,10 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
         Shape shape = DatabaseFiles.shape(file);
         if (shape != Shape.DATABASE) {
             return of(shape == Shape.OTHER ? Kind.UNREADABLE : Kind.MISSING);
+        }
+        // SQLite reads the missing part of a last page as zeros, which would look like an edit.
+        if (file.toFile().length() % PAGE_BYTES_MIN != 0) {
+            return of(Kind.UNREADABLE);
         }
         try {
             return SqliteConnections.read(file, DatabaseOrigin::of);

@@ -112,14 +112,14 @@ final class DatabaseSurvey {
         return isOvertaken ? DatabaseVerdict.DAMAGED : verdict;
     }
 
-    /** An import takes rows as they are, so damage by the disk must be found before it. */
+    /** An import or a replay builds on the rows, so damage by the disk must be found first. */
     private void checkRows(Trace trace) throws IOException {
-        boolean mayBeImported =
+        boolean areRowsNeeded =
                 continuation != Continuation.NO_JOURNAL
                         && (continuation != Continuation.NEXT
                                 || found.position().appliedIndex()
-                                        > survey.inventory().lastIndex());
-        if (trace == Trace.UNTOUCHED && mayBeImported) {
+                                        != DataVerdict.finalIndex(survey.inventory(), member));
+        if (trace == Trace.UNTOUCHED && areRowsNeeded) {
             found = DatabaseOrigin.of(data.database());
         } else if (trace == Trace.UNKNOWN
                 && found.kind() == Kind.EDITED

@@ -205,6 +205,9 @@ class DamageMatrixTest {
                         "zeroed second half",
                         dir -> zero(database(dir), Files.size(database(dir)) / 2)),
                 rebuilt("cut in half", dir -> cut(database(dir), Files.size(database(dir)) / 2)),
+                rebuilt(
+                        "cut in its last page",
+                        dir -> cut(database(dir), Files.size(database(dir)) - 20)),
                 rebuilt("missing", dir -> Files.delete(database(dir))),
                 rebuilt("empty", dir -> cut(database(dir), 0)),
                 rebuilt("a text in its place", dir -> Files.writeString(database(dir), "hello")),
