@@ -264,10 +264,10 @@ public final class DerivedDatabase implements AutoCloseable {
     /** Translates an error of this connection, and notes whether it shows damage. */
     StoreException failure(SQLException cause) {
         StoreException failure = StoreException.of(file, cause);
-        // A read falls short if the file was truncated, or its log deleted.
+        // An unknown column may be a mistake in a user's query.
         isDamaged |=
                 failure.reason() == StoreException.Reason.DAMAGED
-                        || hasCode(cause, SQLiteErrorCode.SQLITE_IOERR_SHORT_READ);
+                        && !hasCode(cause, SQLiteErrorCode.SQLITE_ERROR);
         return failure;
     }
 
