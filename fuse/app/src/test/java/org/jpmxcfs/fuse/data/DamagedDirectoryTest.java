@@ -201,6 +201,28 @@ class DamagedDirectoryTest {
         assertContains(startWith("fr"), "'jpmxcfs restore / --at=3 --exact'");
     }
 
+    /** A power failure can take back commits that retention has relied on. */
+    @Test
+    void shouldNotTakeADatabaseThatRetentionHasPassedForABackup() throws IOException {
+        // given
+        runAndWrite(OPTIONS, "de");
+        Path lagging = DirectoryCopy.EXACT.copy(dir, temp.resolve("lagging"));
+        runAndWrite(OPTIONS, "fr");
+        try (StoredNode node = StoredNode.open(dir)) {
+            node.journal.dropBefore(node.materializer.copyTo(dir.resolve("base.db")) + 1);
+            node.write(OPTIONS, "it");
+        }
+
+        // when
+        for (String name : List.of("config.db", ".written", ".reached")) {
+            FileTree.delete(dir.resolve(name));
+            Files.move(lagging.resolve(name), dir.resolve(name));
+        }
+
+        // then
+        assertContains(startWith("it"), "rebuilt from the journal", "The old one is kept");
+    }
+
     private void runAndWrite(String path, String text) throws IOException {
         try (StoredNode node = StoredNode.open(dir)) {
             node.write(path, text);

@@ -105,10 +105,13 @@ final class DatabaseSurvey {
                     (member.isPresent() ? e.withoutImport(DataReport.remedyOfMember(data)) : e)
                             .getMessage();
         }
+        // The entries that it lacks are gone, and a newer base or checkpoint stands for them.
+        long index = found.position().appliedIndex();
         boolean isOvertaken =
                 continuation == Continuation.NEXT
                         && member.isEmpty()
-                        && survey.rebuildsPastGapAfter(found.position().appliedIndex());
+                        && (index + 1 < survey.inventory().firstIndex()
+                                || survey.rebuildsPastGapAfter(index));
         return isOvertaken ? DatabaseVerdict.DAMAGED : verdict;
     }
 
@@ -230,10 +233,7 @@ final class DatabaseSurvey {
             return member.isPresent() ? Continuation.UNRELATED : Continuation.OF_ANOTHER_NODE;
         }
         // A database that merely lags has all entries that it was ever recorded to hold.
-        long reached =
-                member.isPresent()
-                        ? index
-                        : Math.max(fingerprint.reachedIndex(id), journal.firstIndex() - 1);
+        long reached = member.isPresent() ? index : fingerprint.reachedIndex(id);
         boolean isOlder =
                 index < fingerprint.appliedIndex(id)
                         || (index < reached && endOfBackup() < reached);
