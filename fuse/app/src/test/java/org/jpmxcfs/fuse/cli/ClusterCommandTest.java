@@ -352,6 +352,7 @@ class ClusterCommandTest {
         DataDirectory data = new DataDirectory(dir);
         Files.writeString(data.database(), "damaged");
         Files.delete(data.base());
+        Files.delete(data.journal().resolve(".began-empty"));
 
         // when
         CommandRun run = cluster("leave", "--to-local");

@@ -512,7 +512,9 @@ class HistoryCommandTest {
         CommandRun run = run("restore", "/", "--at=9", "--into=" + into);
 
         // then
-        assertEquals(new CommandRun(0, into + ": written, as of entry 9\n", ""), run);
+        assertEquals(0, run.status());
+        assertEquals(into + ": written, as of entry 9\n", run.out());
+        assertTrue(run.err().contains("the copy may be incomplete"), "this journal has no base");
         assertEquals(into + ": intact\n", CommandRun.of("db", "check", into.toString()).out());
         try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + into);
                 Statement query = database.createStatement();

@@ -125,7 +125,7 @@ class JournalCommandTest {
 
         // then
         assertEquals(1, run.status());
-        assertTrue(run.err().contains("entries up to"), run.err());
+        assertTrue(run.err().contains("entry 1 cannot be read"), run.err());
         assertEquals(1, run.err().lines().count());
     }
 

@@ -204,11 +204,7 @@ public final class JournalCommand extends CommandGroup {
                                             isIntact ? null : String.join("; ", next.findings()))
                                     .put("verdict", verdict));
         } else if (isIntact) {
-            out().println(
-                            data.journal()
-                                    + ": "
-                                    + verdict
-                                    + (next.canServe() ? "" : ", but " + next.outcome()));
+            out().println(data.journal() + ": " + verdict);
         } else {
             next.readable().forEach(range -> out().println("readable: " + range.text()));
         }
