@@ -82,6 +82,10 @@ public final class JournalFiles {
                 Stream.concat(preferred.stream().filter(present::contains), present.stream())
                         .findFirst();
         newestFirst.forEach((file, first) -> select(file, first, journal));
+        if (!damagedEnd.isEmpty()
+                && newestFirst.values().stream().allMatch(SegmentScan.First::isNothing)) {
+            throw JournalScan.holdsNothing(JournalDirectory.storedFile(damagedEnd.firstKey()));
+        }
     }
 
     private void select(Path file, SegmentScan.First first, Optional<UUID> journal) {

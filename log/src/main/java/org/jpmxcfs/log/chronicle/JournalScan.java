@@ -107,7 +107,7 @@ final class JournalScan {
         if (first.isUnfinished() && isNewest) {
             unfinished = file;
         } else if (first.isNothing() && segments.isEmpty()) {
-            throw foreign(file, "holds nothing of a journal; move it out of the directory");
+            throw holdsNothing(file);
         } else {
             recordDamage(Damage.Kind.CHECKSUM, file, first.found().newestIndexAfter());
         }
@@ -127,6 +127,10 @@ final class JournalScan {
             throw foreign(file, "was written by a newer version; use that version or a later one");
         }
         return first;
+    }
+
+    static JournalException holdsNothing(Path file) {
+        return foreign(file, "holds nothing of a journal; move it out of the directory");
     }
 
     private static JournalException foreign(Path file, String what) {

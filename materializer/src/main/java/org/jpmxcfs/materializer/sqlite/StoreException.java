@@ -93,7 +93,7 @@ public final class StoreException extends IOException {
             case SQLITE_ERROR ->
                     detail(cause)
                                     .matches(
-                                            ".*(no such column|has no column|unsupported file format).*")
+                                            ".*(no such column|has no column|ON CONFLICT|unsupported file format).*")
                             ? damaged(file, detail(cause), cause)
                             : unreadable(file, cause);
             default -> unreadable(file, cause);

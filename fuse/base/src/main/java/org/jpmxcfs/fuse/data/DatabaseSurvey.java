@@ -78,11 +78,16 @@ final class DatabaseSurvey {
             return DatabaseOrigin.of(data.database());
         }
         DatabasePosition position = JournalBase.positionOf(data.database());
-        boolean isAsRecorded =
+        // The position has no checksum. Without a record in .written, the other one decides.
+        long recorded =
                 position.journalId()
-                        .filter(id -> fingerprint.appliedIndex(id) == position.appliedIndex())
-                        .isPresent();
-        return isAsRecorded
+                        .map(
+                                id ->
+                                        fingerprint.appliedIndex(id) < 0
+                                                ? fingerprint.reachedIndex(id)
+                                                : fingerprint.appliedIndex(id))
+                        .orElse(-1L);
+        return recorded == position.appliedIndex()
                 ? new DatabaseOrigin(Kind.OURS, position)
                 : new DatabaseOrigin(Kind.UNREADABLE, DatabasePosition.NONE);
     }
