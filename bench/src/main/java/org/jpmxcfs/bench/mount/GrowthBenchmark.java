@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
 import org.jpmxcfs.fuse.control.ControlClient;
+import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.tab.TabPlan;
 import org.jpmxcfs.fuse.tab.TabRequests;
@@ -120,6 +121,7 @@ public final class GrowthBenchmark implements Callable<Integer> {
         TabRequests.PlanWholeUndo request =
                 new TabRequests.PlanWholeUndo(auditor, node.daemon.appliedIndex(), false);
         node.run(0, "history", "-n", "1", node.data);
+        Polling.await(Duration.ofMinutes(2), () -> isAnswered(node, request));
         node.awaitIdle();
         node.measure(
                 "tab's plan for a permission",
@@ -130,6 +132,17 @@ public final class GrowthBenchmark implements Callable<Integer> {
                     }
                     return 0;
                 });
+    }
+
+    /** A command does not wait for the history process, which starts slowly on a busy machine. */
+    private static boolean isAnswered(Node node, TabRequests.PlanWholeUndo request)
+            throws IOException {
+        try {
+            ControlClient.ask(node.daemon.mountPoint(), request);
+            return true;
+        } catch (StartingException e) {
+            return false;
+        }
     }
 
     /** An edit of each guest, after the creation of a storage that a later guest uses. */
