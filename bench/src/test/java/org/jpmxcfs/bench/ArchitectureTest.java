@@ -31,10 +31,16 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathFactory;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
+import org.jpmxcfs.fuse.history.change.Event;
+import org.jpmxcfs.fuse.history.change.UndoneChanges;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.JournalFollower;
 import org.jpmxcfs.fuse.history.view.ViewKeeper;
+import org.jpmxcfs.fuse.proxmox.Typos;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -289,6 +295,31 @@ class ArchitectureTest {
                         "TreeEndpoints"),
                 usersOf(calls(HistoryReader.class, "readPast|readSteps"), "fuse.history.service"),
                 "add the question to HistoryReader");
+    }
+
+    @Test
+    void shouldLetOnlyTheViewDecideOriginsAndCleanups() {
+        Predicate<JavaAccess<?>> decides =
+                calls(Programs.class, ".*")
+                        .or(calls(Author.class, "program|isApiWorker|isTask|isHa"))
+                        .or(calls(ChangeOrigin.class, "ofProgram"))
+                        .or(calls(Typos.class, ".*"))
+                        .or(calls(Event.CleanedUp.class, "<init>"));
+
+        assertEquals(
+                Set.of(),
+                usersOf(
+                        decides.and(access -> isIn(access.getOriginOwner(), "fuse.history.undo")),
+                        "fuse.history.view"),
+                "undo reads ChangeHead.madeBy and HistoryView.sideEffects");
+    }
+
+    @Test
+    void shouldOnlyDisplayTheNamesOfUndoneChanges() {
+        assertEquals(
+                Set.of("TabRows"),
+                usersOf(calls(UndoneChanges.class, "names"), "fuse.history.change"),
+                "the list is truncated, so no decision may read it");
     }
 
     private static Predicate<JavaAccess<?>> calls(Class<?> owner, String names) {

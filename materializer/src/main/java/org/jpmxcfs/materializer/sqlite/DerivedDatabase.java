@@ -48,12 +48,22 @@ public final class DerivedDatabase implements AutoCloseable {
             return call(() -> result.getLong(column));
         }
 
+        /** The number in the column with a name; 0 for NULL. */
+        public long number(String column) throws StoreException {
+            return call(() -> result.getLong(column));
+        }
+
         public boolean flag(int column) throws StoreException {
             return number(column) != 0;
         }
 
         /** A text; null for NULL. */
         public String text(int column) throws StoreException {
+            return call(() -> result.getString(column));
+        }
+
+        /** The text in the column with a name; null for NULL. */
+        public String text(String column) throws StoreException {
             return call(() -> result.getString(column));
         }
     }

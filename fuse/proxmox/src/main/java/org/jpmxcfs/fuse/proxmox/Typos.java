@@ -3,9 +3,12 @@ package org.jpmxcfs.fuse.proxmox;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow;
 
 /** Distinguishes a misspelled keyword from one that a newer Proxmox may have introduced. */
-final class Typos {
+public final class Typos {
     private static final Pattern WORD = Pattern.compile("[A-Za-z][\\w-]*+");
 
     private Typos() {}
@@ -14,6 +17,16 @@ final class Typos {
     static boolean isNew(String word, Collection<String> known) {
         String lower = word.toLowerCase(Locale.ROOT);
         return WORD.matcher(word).matches() && known.stream().noneMatch(it -> isNear(lower, it));
+    }
+
+    /** Whether a name is unknown, and one edit away from a known setting of this kind. */
+    public static boolean isMisspelledSetting(ObjectKind kind, String name) {
+        String number = name.replaceAll("\\D", "");
+        return KnownSettings.find(kind, name).isEmpty()
+                && KnownSettings.rows().stream()
+                        .filter(row -> row.kinds().contains(kind))
+                        .map(row -> row.name().replace(SettingRow.NUMBER, number))
+                        .anyMatch(known -> isNear(name.toLowerCase(Locale.ROOT), known));
     }
 
     /** An edit adds, drops or replaces a character, or swaps two neighbours. */

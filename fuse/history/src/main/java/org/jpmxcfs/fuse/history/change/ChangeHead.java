@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.Optional;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
-import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 
 /**
@@ -76,7 +75,15 @@ public record ChangeHead(
      * takes snapshots and migrates guests; another program and an undo only name such things.
      */
     public boolean isEdit() {
-        return undo().isPresent() || (madeBy == ChangeOrigin.OTHER && takeover.isEmpty());
+        return originOfEffects() == ChangeOrigin.OTHER;
+    }
+
+    /** Its origin as far as data are concerned: an undo is an edit, and a takeover never is. */
+    public ChangeOrigin originOfEffects() {
+        if (undo().isPresent()) {
+            return ChangeOrigin.OTHER;
+        }
+        return takeover.isPresent() && madeBy == ChangeOrigin.OTHER ? ChangeOrigin.UNKNOWN : madeBy;
     }
 
     /** Whether it is an edit that cannot have gone through Proxmox's API, as an undo may. */
@@ -103,11 +110,6 @@ public record ChangeHead(
     /** An operation if Proxmox made this change, otherwise the edit that looks like it. */
     Event eventOf(Event operation) {
         return madeBy == ChangeOrigin.PROXMOX ? operation : new Event.Lookalike(operation);
-    }
-
-    /** Whether an editor or a script is known to have made it. */
-    boolean isByHand() {
-        return by.isKnown() && Programs.isByHand(by);
     }
 
     /** Whether a known program of Proxmox made it, so that its task, if any, is known too. */

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.change;
 
 import java.util.Locale;
+import java.util.Set;
 import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.log.model.Author;
 
@@ -13,22 +14,41 @@ public enum ChangeOrigin {
     PROXMOX,
     /** Another program, such as an editor, a script or jpmxcfs. */
     OTHER,
+    /** There is no evidence, or the evidence is contradictory. */
     UNKNOWN;
 
-    /**
-     * Decides by the author, and by the traces if that is unknown or may be either.
-     *
-     * @param traced what the way of writing shows
-     */
-    public static ChangeOrigin of(Author by, ChangeOrigin traced) {
+    private static final Set<String> SERVICES =
+            Set.of(
+                    "pvestatd",
+                    "pvescheduler",
+                    "pveproxy",
+                    "pve-firewall",
+                    "qmeventd",
+                    "qmrestore",
+                    "vzdump");
+
+    /** Programs that both Proxmox and administrators run. */
+    private static final Set<String> SHARED_TOOLS = Set.of("perl", "openssl");
+
+    /** What the program alone suggests. The view also weighs how the files were saved. */
+    public static ChangeOrigin ofProgram(Author by) {
         if (Programs.isThisProgram(by)) {
             return OTHER;
         }
-        boolean isChildOfTask = !by.apiRequest().isEmpty() && UndoRange.of(by).isEmpty();
-        if (Programs.isOfProxmox(by) || Programs.isServiceOfProxmox(by) || isChildOfTask) {
+        if (Programs.isOfProxmox(by)
+                || by.isHa()
+                || SERVICES.contains(by.program().split(" ", 2)[0])) {
             return PROXMOX;
         }
-        return !by.isKnown() || Programs.mayRunProxmox(by) ? traced : OTHER;
+        // A task runs both Proxmox's helpers and the administrator's hook scripts.
+        boolean isChildOfTask = !by.apiRequest().isEmpty() && UndoRange.of(by).isEmpty();
+        boolean mayBeEither =
+                !by.isKnown()
+                        || isChildOfTask
+                        || Programs.isAnyOfProxmox(by)
+                        || by.program().startsWith("lxc-pve")
+                        || SHARED_TOOLS.contains(by.program());
+        return mayBeEither ? UNKNOWN : OTHER;
     }
 
     /** As JSON has it. */

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.history.change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SecretOwners;
@@ -20,10 +21,16 @@ final class FileEvents {
 
     private final Change change;
     private final boolean hasObjects;
+    private final boolean mayBeEditor;
 
     FileEvents(Change change) {
         this.change = change;
         this.hasObjects = change.files().stream().anyMatch(file -> !file.objects().isEmpty());
+        ChangeHead head = change.head();
+        this.mayBeEditor =
+                head.madeBy() != ChangeOrigin.PROXMOX
+                        && head.by().isKnown()
+                        && !Programs.isThisProgram(head.by());
     }
 
     /** The event of a file as such. */
@@ -67,8 +74,7 @@ final class FileEvents {
                 .ifPresent(objects::add);
         if (file.path().equals(SDN_RUNNING)
                 && file.effect() != Effect.REMOVED
-                && !change.head().isByHand()
-                && change.head().undo().isEmpty()) {
+                && !change.head().isEdit()) {
             objects.add(object(keyOf(file), file, change.head().eventOf(new Event.SdnApplied())));
         }
         return objects;
@@ -96,13 +102,13 @@ final class FileEvents {
         return (file.isDirectory() && file.paths().size() == 1)
                 || file.path().equals(CA_SERIAL)
                 || (file.effect() == Effect.ADDED && BackgroundPaths.isGenerated(file.path()))
-                || (file.isBlank() && (hasObjects || !change.head().isByHand()))
+                || (file.isBlank() && (hasObjects || !mayBeEditor))
                 || isBackup(file);
     }
 
     /** Whether a save has left the old version under a longer name, as {@code sed -i.bak} does. */
     private boolean isBackup(ChangedFile file) {
-        return change.head().isByHand()
+        return mayBeEditor
                 && file.pathAfter().isPresent()
                 && change.files().stream()
                         .filter(saved -> saved.effect() == Effect.CHANGED && !saved.equals(file))

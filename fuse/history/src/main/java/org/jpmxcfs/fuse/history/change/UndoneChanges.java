@@ -8,7 +8,7 @@ import org.jpmxcfs.fuse.past.ChangeName;
 /**
  * The changes that an undo has said to take back.
  *
- * @param names of the first few; not empty
+ * @param names of the first few, for display only; not empty
  * @param count of all
  */
 public record UndoneChanges(List<ChangeName> names, int count) {

@@ -109,7 +109,7 @@ public final class RecentSaves {
                         save.origin(),
                         nodes.of(save.origin()),
                         save.by(),
-                        ChangeOrigin.of(save.by(), ChangeOrigin.UNKNOWN),
+                        ChangeOrigin.ofProgram(save.by()),
                         Optional.ofNullable(save.takeover()).map(summary -> summary.text(nodes)),
                         Optional.empty(),
                         "");

@@ -23,13 +23,11 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
-import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.proxmox.objects.ConfigObject;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.RefusedException;
@@ -117,9 +115,8 @@ final class ChangeUndo {
 
     private boolean isState(ChangedFile file) throws IOException {
         if (BackgroundPaths.isGenerated(file.path())) {
-            // A mistake with a key can be undone, and a renewal cannot. Proxmox calls openssl.
-            Author by = change.head().by();
-            return !by.isKnown() || Programs.isAnyOfProxmox(by) || by.program().equals("openssl");
+            // A mistake with a key can be undone, and a renewal cannot.
+            return change.head().madeBy() != ChangeOrigin.OTHER;
         }
         // An unknown file that was deleted with its object is restored with it.
         return file.paths().stream().anyMatch(BackgroundPaths::isState)

@@ -242,7 +242,7 @@ record FileUndo(
             throws IOException {
         GuestPath moved = GuestPath.parse(file.path());
         return draft.guest(moved.id()).equals(Optional.of(moved))
-                && target.mayMoveBack(moved, EditOrigins.originOf(head));
+                && target.mayMoveBack(moved, head.originOfEffects());
     }
 
     private void moveBack(GuestPath guest, GuestPath former) throws IOException {

@@ -432,7 +432,7 @@ final class SelectionUndo {
                         ChangeQuery.of(Subject.OfPath.EVERYTHING, ofAll),
                         change -> {
                             Author by = change.head().by();
-                            if (!by.isKnown() || (by.isApiWorker() && by.apiUser().isEmpty())) {
+                            if (!by.isKnown() || by.awaitsUser()) {
                                 labels.add(change.head().label());
                             }
                             return true;

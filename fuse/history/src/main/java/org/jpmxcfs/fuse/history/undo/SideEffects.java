@@ -4,49 +4,34 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
-import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.HistoryView;
-import org.jpmxcfs.fuse.history.view.Subject;
-import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
-import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.log.util.RefusedException;
 
 /**
  * What a save of Proxmox has dropped because it is invalid. That is no part of the change, and so
  * does not come back with its undo.
- *
- * <p>The view knows the {@link Change#cleanups}. Apart from them, a removed line outside {@code
- * user.cfg} is taken for one if another program wrote it, and either its name is unknown or that
- * edit has been undone.
  */
 record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChanges later) {
 
     /** The version before the change, as if these had happened earlier. */
     Optional<byte[]> appliedTo(Optional<byte[]> before, Optional<byte[]> after, Draft draft)
             throws IOException {
-        if (change.head().isEdit() || before.isEmpty() || after.isEmpty()) {
+        if (before.isEmpty() || after.isEmpty()) {
             return before;
         }
-        List<CleanedUp> cleanups =
-                file.objects().stream()
-                        .flatMap(edit -> change.cleanupsOf(edit.key()).stream())
-                        .toList();
-        Optional<byte[]> cleaned = withoutCleanups(before, cleanups);
-        return file.path().equals(UserFile.PATH) ? cleaned : withoutMistakes(cleaned, draft);
+        return withoutCleanups(before, view.sideEffects(change, file, draft::note));
     }
 
     /**
@@ -120,68 +105,5 @@ record SideEffects(HistoryView view, Change change, ChangedFile file, LaterChang
         List<String> items = new ArrayList<>(cleanup.form().itemsOf(value));
         items.removeAll(cleanup.removed());
         return items.isEmpty() ? Optional.empty() : Optional.of(cleanup.form().join(items));
-    }
-
-    /** The draft gets a note for each line. */
-    private Optional<byte[]> withoutMistakes(Optional<byte[]> before, Draft draft)
-            throws IOException {
-        Optional<ObjectFile> version = ObjectFile.read(file.path(), before);
-        if (version.isEmpty()
-                || file.objects().stream().flatMap(SideEffects::removedBy).findAny().isEmpty()) {
-            return before;
-        }
-        ObjectFile result = version.get();
-        Subject subject =
-                file.isOfGuest()
-                        ? new Subject.OfGuest(view.guests().of(file.guest().orElseThrow()))
-                        : new Subject.OfPath(file.path());
-        for (Blame line : view.blame(subject, file.indexBefore())) {
-            if (isRemoved(line) && isMistake(line)) {
-                result = result.with(line.key(), line.setting(), Optional.empty());
-                draft.note(
-                        Printable.line(
-                                "%s: %s does not come back; it was written by hand in change %s"
-                                        .formatted(
-                                                line.key(),
-                                                line.setting(),
-                                                line.setBy().orElseThrow().label())));
-            }
-        }
-        return result.content();
-    }
-
-    /** The chosen settings that a known object has lost, apart from its sections. */
-    private static Stream<String> removedBy(ObjectChange edit) {
-        ObjectKind kind = edit.key().kind();
-        return edit.settings().stream()
-                .filter(it -> edit.effect() == Effect.CHANGED && it.after().isEmpty())
-                .filter(it -> edit.key().section().isEmpty() && !kind.isUnknown())
-                .map(SettingChange::name)
-                .filter(name -> !KnownSettings.of(kind, name).is(Trait.STATE));
-    }
-
-    private boolean isRemoved(Blame line) {
-        return file.objects().stream()
-                .filter(edit -> edit.key().equals(line.key()))
-                .flatMap(SideEffects::removedBy)
-                .anyMatch(line.setting()::equals);
-    }
-
-    private boolean isMistake(Blame line) {
-        return line.setBy()
-                .filter(ChangeHead::isDirectEdit)
-                .filter(
-                        writer ->
-                                KnownSettings.find(line.key().kind(), line.setting()).isEmpty()
-                                        || later.all().stream()
-                                                .anyMatch(it -> hasUndone(it, writer)))
-                .isPresent();
-    }
-
-    private static boolean hasUndone(Change undo, ChangeHead change) {
-        return undo.head().undo().filter(range -> !range.isPartial()).isPresent()
-                && undo.head().undone().stream()
-                        .flatMap(it -> it.names().stream())
-                        .anyMatch(name -> change.name().equals(Optional.of(name)));
     }
 }

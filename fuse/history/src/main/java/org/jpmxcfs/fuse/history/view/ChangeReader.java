@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
-import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedFile.Owner;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.TaskKind;
 import org.jpmxcfs.fuse.history.change.UndoRange;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
+import org.jpmxcfs.fuse.history.view.ViewSchema.ChangeRow;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -57,12 +57,10 @@ final class ChangeReader {
 
     static final String HEAD_COLUMNS =
             """
-            c.number, c.id, c.time_millis, c.origin, n.name, a.uid, a.login_uid, c.pid, a.program,
-            a.api_user, c.task, c.takeover, (SELECT name FROM steps WHERE entry = c.id),
-            coalesce(c.undone, '1 ' || %s), c.client, c.traces"""
+            c.*, n.name AS node_name, a.uid, a.login_uid, a.program, a.api_user,
+            (SELECT name FROM steps WHERE entry = c.id) AS change_name,
+            coalesce(c.undone, '1 ' || %s) AS undone_names"""
                     .formatted(UNDONE_NAME);
-
-    static final int HEAD_COLUMN_COUNT = 16;
 
     static final String HEAD_TABLES =
             "change_log c CROSS JOIN authors a ON a.id = c.author LEFT JOIN nodes n ON n.id = c.origin";
@@ -141,33 +139,33 @@ final class ChangeReader {
                         .anyMatch(setting -> setting.form().hasItems());
     }
 
-    /** Reads a row that begins with {@link #HEAD_COLUMNS}. */
+    /** Reads a row that has the {@link #HEAD_COLUMNS}. */
     static ChangeHead head(Row row) throws IOException {
-        int origin = (int) row.number(4);
-        String node = row.text(5);
+        ChangeRow change = ChangeRow.read(row);
+        String node = row.text("node_name");
         Author by =
                 new Author(
-                        (int) row.number(6),
-                        (int) row.number(7),
-                        (int) row.number(8),
-                        row.text(9),
-                        row.text(10),
-                        row.text(11));
+                        (int) row.number("uid"),
+                        (int) row.number("login_uid"),
+                        change.pid(),
+                        row.text("program"),
+                        row.text("api_user"),
+                        change.task());
         boolean isOfSeveral = UndoRange.of(by).filter(UndoRange::isOfSeveral).isPresent();
         return new ChangeHead(
-                row.number(1),
-                Optional.of(new ChangeName(row.number(13))),
-                row.number(2),
-                row.number(3),
-                origin,
-                node == null ? Integer.toUnsignedString(origin) : node,
+                change.number(),
+                Optional.of(new ChangeName(row.number("change_name"))),
+                change.id(),
+                change.timeMillis(),
+                change.origin(),
+                node == null ? Integer.toUnsignedString(change.origin()) : node,
                 by,
-                ChangeOrigin.of(by, SaveTrace.originOf(row.number(16))),
-                Optional.ofNullable(row.text(12)),
-                Optional.ofNullable(row.text(14))
+                SaveTrace.originOf(by, change.traces()),
+                change.takeover(),
+                Optional.ofNullable(row.text("undone_names"))
                         .map(UndoneChanges::decode)
                         .filter(undone -> undone.count() > 1 || !isOfSeveral),
-                row.text(15));
+                change.client());
     }
 
     Optional<ChangeHead> head(long id) throws IOException {

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.change.UndoNote;
 import org.jpmxcfs.fuse.history.change.UndoneChanges;
@@ -17,6 +18,7 @@ import org.jpmxcfs.fuse.history.view.FactRecorder.Cause;
 import org.jpmxcfs.fuse.history.view.FileStep.Version;
 import org.jpmxcfs.fuse.history.view.GuestRecorder.Life;
 import org.jpmxcfs.fuse.history.view.StepReader.Step;
+import org.jpmxcfs.fuse.history.view.ViewSchema.ChangeRow;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
@@ -62,8 +64,7 @@ final class ChangeRecorder {
         List<OpenChange> newestFirst =
                 database.list(
                         """
-                        SELECT %s, c.request, c.seconds, c.first_seconds, c.saver, c.lock,
-                            (SELECT version FROM steps WHERE entry = c.number), c.route
+                        SELECT %s, (SELECT version FROM steps WHERE entry = c.number) AS last_version
                         FROM %s ORDER BY c.number DESC LIMIT ?"""
                                 .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES),
                         this::reopened,
@@ -93,24 +94,25 @@ final class ChangeRecorder {
 
     private OpenChange reopened(DerivedDatabase.Row row) throws IOException {
         ChangeHead head = ChangeReader.head(row);
+        ChangeRow stored = ChangeRow.read(row);
         OpenChange change =
                 new OpenChange(
                         head.firstIndex(),
                         head.origin(),
                         head.takeover().isPresent(),
-                        row.number(ChangeReader.HEAD_COLUMN_COUNT + 3));
+                        stored.firstSeconds());
         change.number = head.number();
         change.by = head.by();
         change.client = head.client();
-        change.traces = row.number(ChangeReader.HEAD_COLUMN_COUNT);
+        change.traces = stored.traces();
         change.undone = head.undone();
         change.timeMillis = head.timeMillis();
-        change.request = new RequestId(row.number(ChangeReader.HEAD_COLUMN_COUNT + 1));
-        change.seconds = row.number(ChangeReader.HEAD_COLUMN_COUNT + 2);
-        change.saver = row.number(ChangeReader.HEAD_COLUMN_COUNT + 4);
-        change.lock = row.number(ChangeReader.HEAD_COLUMN_COUNT + 5);
-        change.version = row.number(ChangeReader.HEAD_COLUMN_COUNT + 6);
-        change.route = row.text(ChangeReader.HEAD_COLUMN_COUNT + 7);
+        change.request = new RequestId(stored.request());
+        change.seconds = stored.seconds();
+        change.saver = stored.saver();
+        change.lock = stored.lock();
+        change.version = row.number("last_version");
+        change.route = stored.route();
         database.visit(
                 "SELECT p.path, f.now, f.is_opaque, f.was FROM files f JOIN paths p ON p.id = f.path WHERE f.change = ?",
                 file -> {
@@ -146,20 +148,24 @@ final class ChangeRecorder {
     void rename(LateAuthor late, long beforeIndex) throws IOException {
         for (ChangeHead head : namedBy(late, beforeIndex)) {
             RequestId request = RequestId.of(late);
+            // As if its steps had had this author; see SaveTrace.evidence.
+            boolean dropsTraces = ChangeOrigin.ofProgram(late.by()) == ChangeOrigin.PROXMOX;
             database.run(
-                    "UPDATE change_log SET author = ?, pid = ?, task = ?, request = ?, client = ?, route = ? WHERE id = ?",
+                    "UPDATE change_log SET author = ?, pid = ?, task = ?, request = ?, client = ?, route = ?, traces = iif(?, 0, traces) WHERE id = ?",
                     ids.author(late.by()),
                     late.by().pid(),
                     OpenChange.taskOf(late.by()),
                     request.code(),
                     late.client(),
                     OpenChange.routeOf(late.by()),
+                    dropsTraces,
                     head.firstIndex());
             grouping.find(head.firstIndex())
                     .ifPresent(
                             open -> {
                                 open.attributeTo(late.by(), request);
                                 open.client = late.client();
+                                open.traces = dropsTraces ? 0 : open.traces;
                             });
         }
     }
@@ -191,7 +197,7 @@ final class ChangeRecorder {
             List<FileStep> files = parse(parts.get(0), entry.index());
             parts = List.of(parser -> files); // parsed only once
             for (FileStep file : files) {
-                traces |= step.trace().evidence(file, entry.mutation());
+                traces |= step.trace().evidence(file, entry);
             }
             SaveTrace trace = entry.index() < firstNewEntry ? SaveTrace.NONE : step.trace();
             continued =
@@ -226,25 +232,25 @@ final class ChangeRecorder {
         if (change.number != change.id) {
             database.run("DELETE FROM change_log WHERE id = ?", change.id);
         }
-        database.run(
-                "INSERT INTO change_log VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                change.id,
-                change.number,
-                entry.timeMillis(),
-                change.origin,
-                ids.author(change.by),
-                change.by.pid(),
-                change.by.apiRequest(),
-                change.request.code(),
-                step.transfer().map(StepReader.StateTransfer::reason).orElse(null),
-                change.seconds,
-                change.firstSeconds,
-                change.client,
-                change.saver,
-                change.lock,
-                change.traces,
-                change.undone.map(UndoneChanges::encoded).orElse(null),
-                change.route);
+        new ChangeRow(
+                        change.id,
+                        change.number,
+                        entry.timeMillis(),
+                        change.origin,
+                        ids.author(change.by),
+                        change.by.pid(),
+                        change.by.apiRequest(),
+                        change.request.code(),
+                        step.transfer().map(StepReader.StateTransfer::reason),
+                        change.seconds,
+                        change.firstSeconds,
+                        change.client,
+                        change.saver,
+                        change.lock,
+                        change.traces,
+                        change.undone.map(UndoneChanges::encoded),
+                        change.route)
+                .insertInto(database);
         database.run(
                 "INSERT INTO steps VALUES (?, ?, ?, ?)",
                 entry.index(),

@@ -4,30 +4,40 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
 import org.jpmxcfs.fuse.past.ChangeName;
+import org.jpmxcfs.fuse.proxmox.Typos;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.Retired;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
+import org.jpmxcfs.fuse.proxmox.settings.KnownSettings;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
+import org.jpmxcfs.fuse.proxmox.settings.SettingRow.Trait;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /**
  * Finds what Proxmox dropped by itself: invalid entries of {@code user.cfg}, and what is {@link
  * Retired}. It ignores them when it reads a file, so they vanish with the next save, whoever asks
  * for that.
+ *
+ * <p>A mistake from an edit by hand vanishes in the same way. It is found only on demand, because a
+ * later undo is part of the evidence, and the words of a change must not depend on that.
  */
 final class Cleanups {
     private final DerivedDatabase database;
     private final ChangedFile file;
 
-    private Cleanups(DerivedDatabase database, ChangedFile file) {
+    Cleanups(DerivedDatabase database, ChangedFile file) {
         this.database = database;
         this.file = file;
     }
@@ -46,6 +56,105 @@ final class Cleanups {
             }
         }
         return found;
+    }
+
+    /** See {@link HistoryView#sideEffects}. */
+    List<CleanedUp> sideEffectsOf(Change change, Consumer<String> notes) throws IOException {
+        List<CleanedUp> found = new ArrayList<>();
+        if (change.head().isEdit()) {
+            return found;
+        }
+        for (ObjectChange edit : file.objects()) {
+            ObjectKey key = edit.key();
+            found.addAll(change.cleanupsOf(key));
+            for (SettingChange line : removedLines(edit)) {
+                Optional<ChangeHead> writer =
+                        writerOf(change.head(), key, line).filter(ChangeHead::isDirectEdit);
+                if (writer.isPresent() && isMistake(key, line, writer.get())) {
+                    ObjectChange dropped = new ObjectChange(key, Effect.CHANGED, List.of(line));
+                    found.add(new CleanedUp(dropped, Optional.empty(), Optional.empty()));
+                    notes.accept(
+                            Printable.line(
+                                    "%s: %s does not come back; it was written by hand in change %s"
+                                            .formatted(key, line.name(), writer.get().label())));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** The chosen settings that a known object has lost, if each is a line of the file. */
+    private List<SettingChange> removedLines(ObjectChange edit) {
+        ObjectKind kind = edit.key().kind();
+        if (edit.effect() != Effect.CHANGED
+                || !edit.key().section().isEmpty()
+                || kind.isUnknown()
+                || file.path().equals(UserFile.PATH)) {
+            return List.of();
+        }
+        return edit.settings().stream()
+                .filter(it -> it.after().isEmpty())
+                .filter(it -> !KnownSettings.of(kind, it.name()).is(Trait.STATE))
+                .toList();
+    }
+
+    private Optional<ChangeHead> writerOf(ChangeHead removal, ObjectKey key, SettingChange line)
+            throws IOException {
+        long id =
+                database.number(
+                        """
+                        SELECT e.old_set_by FROM objects o CROSS JOIN keys k CROSS JOIN edits e
+                        WHERE o.name = ? AND o.kind = ? AND k.name = ? AND k.section = ''
+                        AND e.change = ? AND e.object = o.id AND e.key = k.id""",
+                        key.name(),
+                        key.kind().label(),
+                        line.name(),
+                        removal.firstIndex());
+        return new ChangeReader(database).head(id);
+    }
+
+    /** An unknown name alone is no evidence: a plugin or a newer Proxmox may know the setting. */
+    private boolean isMistake(ObjectKey key, SettingChange line, ChangeHead writer)
+            throws IOException {
+        boolean looksInvalid = Typos.isMisspelledSetting(key.kind(), line.name());
+        return (looksInvalid && !hasProxmoxSavedSince(writer)) || isUndone(writer);
+    }
+
+    /** Whether Proxmox saved the file between an edit and this change, and so accepted the line. */
+    private boolean hasProxmoxSavedSince(ChangeHead edit) throws IOException {
+        return changes(
+                        """
+                        SELECT f.change FROM paths p JOIN files f ON f.path = p.id
+                        WHERE p.path = ? AND f.first > ? AND f.last <= ? AND f.was = f.now""",
+                        file.path(),
+                        edit.number(),
+                        file.indexBefore())
+                .anyMatch(save -> save.madeBy() == ChangeOrigin.PROXMOX);
+    }
+
+    /**
+     * Whether an undo after this change has taken back the rest of an edit. The values show that:
+     * an undo names only its first few changes, and its numbers may be those of another node.
+     */
+    private boolean isUndone(ChangeHead edit) throws IOException {
+        return changes(
+                        """
+                        SELECT later.change FROM edits own CROSS JOIN edits later
+                        WHERE own.change = ? AND later.change > ?
+                        AND later.key = own.key AND later.object = own.object
+                        AND later.old = own.new
+                        AND (later.old_set_by = own.change OR later.new = own.old)""",
+                        edit.firstIndex(),
+                        file.indexAfter())
+                .flatMap(later -> later.undo().stream())
+                .anyMatch(range -> !range.isPartial());
+    }
+
+    private Stream<ChangeHead> changes(String selectIds, Object... values) throws IOException {
+        String sql =
+                "SELECT %s FROM %s WHERE c.id IN (%s)"
+                        .formatted(ChangeReader.HEAD_COLUMNS, ChangeReader.HEAD_TABLES, selectIds);
+        return database.list(sql, ChangeReader::head, values).stream();
     }
 
     /** A request may remove what is retired, too, but only from the one object that it is for. */

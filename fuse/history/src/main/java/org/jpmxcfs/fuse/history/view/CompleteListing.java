@@ -116,7 +116,7 @@ public final class CompleteListing {
                         edit.origin(),
                         nodes.of(edit.origin()),
                         edit.by(),
-                        ChangeOrigin.of(edit.by(), ChangeOrigin.UNKNOWN),
+                        ChangeOrigin.ofProgram(edit.by()),
                         Optional.empty(),
                         Optional.empty(),
                         "");

@@ -181,8 +181,9 @@ enum GroupingRule {
             return isSoon()
                     && isSameRequest()
                     && first.person() == next.person()
-                    && Programs.isByHand(first)
-                    && Programs.isByHand(next);
+                    && Stream.of(first, next)
+                            .noneMatch(
+                                    by -> Programs.isOfProxmox(by) || Programs.isThisProgram(by));
         }
     }
 

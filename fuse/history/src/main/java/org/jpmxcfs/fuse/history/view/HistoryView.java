@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
@@ -379,6 +380,16 @@ public final class HistoryView implements AutoCloseable {
     /** The settings of a guest or a file after an entry. */
     public List<Blame> blame(Subject subject, long index) throws IOException {
         return Blame.of(database, subject, index);
+    }
+
+    /**
+     * What a change has dropped from one of its files, and its undo must not bring back.
+     *
+     * @param notes receives a sentence for each line that the change's words do not call dropped
+     */
+    public List<Event.CleanedUp> sideEffects(
+            Change change, ChangedFile file, Consumer<String> notes) throws IOException {
+        return new Cleanups(database, file).sideEffectsOf(change, notes);
     }
 
     /** Whether a change has locked a guest for a task, and nothing has touched the guest since. */

@@ -18,9 +18,6 @@ final class RollbackLog {
     private static final List<String> TABLES =
             List.of("change_log", "steps", "gaps", "files", "objects", "facts", "edits", "defects");
 
-    /** The most columns of these tables. */
-    private static final int WIDTH = 17;
-
     /** A logged table. The columns of its primary key come first. */
     private record Table(String name, List<String> columns, int keyCount) {
         String trigger(String event, String body) {
@@ -75,9 +72,10 @@ final class RollbackLog {
 
     /** Adds the log and its triggers to a new view. */
     void create() throws IOException {
+        int width = tables.stream().mapToInt(table -> table.columns().size()).max().orElseThrow();
         database.runOnce("CREATE TABLE logged_step (entry INTEGER)");
         database.runOnce(
-                "CREATE TABLE rollback_log (entry, of_table, existed, %s)".formatted(slots(WIDTH)));
+                "CREATE TABLE rollback_log (entry, of_table, existed, %s)".formatted(slots(width)));
         database.runOnce("CREATE INDEX rollback_log_by_entry ON rollback_log (entry)");
         for (Table table : tables) {
             database.runOnce(table.trigger("INSERT", table.logging("new")));

@@ -1,10 +1,14 @@
 package org.jpmxcfs.fuse.history.view;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.files.ClusterLock;
 import org.jpmxcfs.fuse.history.change.ChangeOrigin;
+import org.jpmxcfs.fuse.proxmox.author.Programs;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.materializer.history.AtomicWrites;
@@ -26,6 +30,7 @@ record SaveTrace(long pid, long ownLock, Set<Long> heldLocks) {
     static final SaveTrace NONE = new SaveTrace(0, 0, Set.of());
 
     private static final int PID_DIGITS_MAX = 10;
+    private static final String LOCK = "lock";
 
     // The bits of evidence.
     private static final long BY_PROXMOX = 1;
@@ -60,9 +65,19 @@ record SaveTrace(long pid, long ownLock, Set<Long> heldLocks) {
     /**
      * What a step shows of its origin, as bits. Those of a change's steps are combined by "or".
      *
-     * <p>The temporary name alone shows nothing, because scripts use {@code FILE.tmp.$$}, too.
+     * <p>A program of Proxmox counts however it saves, which a later release may change. The lock
+     * of a backup is no evidence, because the edit of a hook script may share its change.
      */
-    long evidence(FileStep file, Mutation mutation) {
+    long evidence(FileStep file, Entry entry) {
+        long ofSave = evidenceOfSave(file, entry.mutation());
+        if (ChangeOrigin.ofProgram(entry.by()) != ChangeOrigin.PROXMOX) {
+            return ofSave;
+        }
+        return ofSave == 0 && changesOnlyLock(file) ? 0 : BY_PROXMOX;
+    }
+
+    /** The temporary name alone shows nothing, because scripts use {@code FILE.tmp.$$}, too. */
+    private long evidenceOfSave(FileStep file, Mutation mutation) {
         if (pid != 0) {
             return ownLock != 0
                             || hasTaskLock(file.path(), file.before())
@@ -80,22 +95,42 @@ record SaveTrace(long pid, long ownLock, Set<Long> heldLocks) {
         return isWritten && ObjectFile.hasObjects(file.path()) ? BY_OTHER : 0;
     }
 
-    /** The origin that some evidence shows; unknown if there is none, or if it is contradictory. */
-    static ChangeOrigin originOf(long evidence) {
-        if (evidence == BY_PROXMOX) {
-            return ChangeOrigin.PROXMOX;
+    /** The origin of a change, from its author and the evidence of all its steps. */
+    static ChangeOrigin originOf(Author by, long evidence) {
+        ChangeOrigin named = ChangeOrigin.ofProgram(by);
+        if (evidence == 0 || Programs.isThisProgram(by)) { // jpmxcfs saves as Proxmox does
+            return named;
         }
-        return evidence == BY_OTHER ? ChangeOrigin.OTHER : ChangeOrigin.UNKNOWN;
+        if (evidence == BY_OTHER) {
+            return ChangeOrigin.OTHER;
+        }
+        return evidence == BY_PROXMOX && named != ChangeOrigin.OTHER
+                ? ChangeOrigin.PROXMOX
+                : ChangeOrigin.UNKNOWN;
+    }
+
+    private static boolean changesOnlyLock(FileStep file) {
+        if (file.isOpaque()
+                || lockIn(file.path(), file.before()).equals(lockIn(file.path(), file.after()))) {
+            return false;
+        }
+        return file
+                .before()
+                .file()
+                .orElseThrow()
+                .changesTo(file.after().file().orElseThrow())
+                .stream()
+                .allMatch(edit -> edit.settings().size() == 1 && edit.setting(LOCK).isPresent());
     }
 
     /** Whether a version is that of a guest, with the lock of a task that changes it. */
     static boolean hasTaskLock(String path, FileStep.Version version) {
-        GuestPath guest = GuestPath.parse(path);
-        return guest != null
-                && version.file()
-                        .flatMap(objects -> objects.find(ObjectFile.keyOf(guest)))
-                        .flatMap(object -> object.setting("lock"))
-                        .filter(ChangeGrouping.TASK_LOCKS::contains)
-                        .isPresent();
+        return lockIn(path, version).filter(ChangeGrouping.TASK_LOCKS::contains).isPresent();
+    }
+
+    private static Optional<String> lockIn(String path, FileStep.Version version) {
+        return Optional.ofNullable(GuestPath.parse(path))
+                .flatMap(guest -> version.file().flatMap(it -> it.find(ObjectFile.keyOf(guest))))
+                .flatMap(object -> object.setting(LOCK));
     }
 }

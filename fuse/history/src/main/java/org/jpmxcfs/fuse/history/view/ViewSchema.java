@@ -2,12 +2,13 @@ package org.jpmxcfs.fuse.history.view;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 16;
+    static final int FORMAT = 17;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -107,6 +108,75 @@ final class ViewSchema {
                     "DELETE FROM keys WHERE id NOT IN (SELECT key FROM facts)",
                     "DELETE FROM authors WHERE id NOT IN (SELECT author FROM change_log)",
                     "DELETE FROM paths WHERE id NOT IN (SELECT path FROM files)");
+
+    /** A row of {@code change_log}. */
+    record ChangeRow(
+            long id,
+            long number,
+            long timeMillis,
+            int origin,
+            long author,
+            int pid,
+            String task,
+            long request,
+            Optional<String> takeover,
+            long seconds,
+            long firstSeconds,
+            String client,
+            long saver,
+            long lock,
+            long traces,
+            Optional<String> undone,
+            String route) {
+
+        /** Reads a result that has all columns of the table, under their names. */
+        static ChangeRow read(DerivedDatabase.Row row) throws IOException {
+            return new ChangeRow(
+                    row.number("id"),
+                    row.number("number"),
+                    row.number("time_millis"),
+                    (int) row.number("origin"),
+                    row.number("author"),
+                    (int) row.number("pid"),
+                    row.text("task"),
+                    row.number("request"),
+                    Optional.ofNullable(row.text("takeover")),
+                    row.number("seconds"),
+                    row.number("first_seconds"),
+                    row.text("client"),
+                    row.number("saver"),
+                    row.number("lock"),
+                    row.number("traces"),
+                    Optional.ofNullable(row.text("undone")),
+                    row.text("route"));
+        }
+
+        void insertInto(DerivedDatabase database) throws IOException {
+            database.run(
+                    """
+                    INSERT INTO change_log (
+                        id, number, time_millis, origin, author, pid, task, request, takeover,
+                        seconds, first_seconds, client, saver, lock, traces, undone, route)
+                    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""",
+                    id,
+                    number,
+                    timeMillis,
+                    origin,
+                    author,
+                    pid,
+                    task,
+                    request,
+                    takeover.orElse(null),
+                    seconds,
+                    firstSeconds,
+                    client,
+                    saver,
+                    lock,
+                    traces,
+                    undone.orElse(null),
+                    route);
+        }
+    }
 
     private ViewSchema() {}
 

@@ -9,7 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,14 +108,17 @@ class HandEditTest {
     }
 
     @Test
-    void shouldKeepALaterChangeAndSayNothingOfLostData() throws IOException {
+    void shouldKeepALaterChangeAndAdviseToCheckTheSnapshots() throws IOException {
         long emptied = bench.edit(VM, "");
         bench.save(VM, "cores: 4\n");
 
         UndoPlan plan = bench.plan(undo -> undo.of(emptied));
         bench.carryOut(plan);
 
-        assertEquals(List.of(), plan.notes());
+        assertEquals(
+                List.of(
+                        "vm 103: only the sections of snapshots come back; check that the disks still have these snapshots"),
+                plan.notes());
         assertEquals(
                 ("cores: 4\n" + ORIGINAL).lines().sorted().toList(),
                 bench.text(VM).lines().sorted().toList());
@@ -160,6 +169,56 @@ class HandEditTest {
         bench.undo(bench.save("storage.cfg", storage + "\tblocksize 16k\n"));
 
         assertEquals(storage, bench.text("storage.cfg"));
+    }
+
+    /** The second name is one typo from {@code port}, but a save of Proxmox has kept it. */
+    @ParameterizedTest
+    @CsvSource({"preferlocal, false", "ports, true"})
+    void shouldBringBackASettingOfAPlugin(String name, boolean wasKept) throws IOException {
+        String storages = bench.text("storage.cfg") + "\ndrbd: replicated\n\tcontent images\n";
+        String line = "\t" + name + " 1\n";
+        bench.edit("storage.cfg", storages + line);
+        if (wasKept) {
+            bench.save("storage.cfg", storages + line + "\tshared 1\n");
+        }
+
+        bench.undo(bench.save("storage.cfg", storages + "\tdisable 1\n"));
+
+        assertContains(line, bench.text("storage.cfg"));
+    }
+
+    @Test
+    void shouldNotBringBackALineOfAnyOfManyUndoneEdits() throws IOException {
+        Map<String, Long> saves = new TreeMap<>();
+        for (int id = 201; id <= 204; id++) {
+            String path = "nodes/a/qemu-server/" + id + ".conf";
+            bench.save(path, "cores: 1\nmemory: 512\n");
+            bench.edit(path, "cores: 1\nhostpci1: nonsense\nmemory: 64\n");
+            saves.put(path, bench.save(path, "cores: 2\nmemory: 64\n"));
+        }
+        bench.undoAll(
+                new ChangeFilter(
+                        Optional.of(Moment.after(start)),
+                        Optional.empty(),
+                        Optional.of("sed"),
+                        path -> true));
+
+        for (Map.Entry<String, Long> save : saves.entrySet()) {
+            bench.undo(save.getValue());
+            assertEquals("cores: 1\nmemory: 512\n", bench.text(save.getKey()));
+        }
+    }
+
+    @Test
+    void shouldNotBringBackASnapshotThatAScriptDeletedThroughProxmox() throws IOException {
+        Author script = new Author(0, 0, 77, "prune-snaps");
+        bench.saveAsProxmoxDoes(
+                script, VM, "lock: snapshot-delete\n" + ORIGINAL + "snapstate: delete\n");
+        long deleted =
+                bench.saveAsProxmoxDoes(script, VM, ORIGINAL.replaceFirst("(?s)\n\\[weekly.*", ""));
+
+        assertContains(
+                "the data of the snapshot weekly of vm 103 are gone", bench.refusal(deleted));
     }
 
     @Test

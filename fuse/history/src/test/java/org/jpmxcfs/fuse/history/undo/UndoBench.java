@@ -90,7 +90,11 @@ final class UndoBench implements AutoCloseable {
 
     /** Without an author, and in a way that both Proxmox and scripts use. */
     long saveOfUnknownOrigin(String path, String text) throws IOException {
-        SharedFiles files = node.filesBy(Author.UNKNOWN);
+        return saveAsProxmoxDoes(Author.UNKNOWN, path, text);
+    }
+
+    long saveAsProxmoxDoes(Author by, String path, String text) throws IOException {
+        SharedFiles files = node.filesBy(by);
         String temporary = path + ".tmp." + ++pid;
         files.replace(temporary, Names.toBytes(text));
         files.move(temporary, path);
@@ -204,7 +208,10 @@ final class UndoBench implements AutoCloseable {
 
     /** Undoes all changes after one, as {@code undo --by} does. */
     UndoReport undoAllAfter(long number) throws IOException {
-        ChangeFilter filter = ChangeFilter.after(number, path -> true);
+        return undoAll(ChangeFilter.after(number, path -> true));
+    }
+
+    UndoReport undoAll(ChangeFilter filter) throws IOException {
         SelectionPlan.Planner planner =
                 retry -> ask(new UndoOptions(false), undo -> undo.ofAll(filter, retry));
         SelectionPlan first = planner.plan(SelectionPlan.Retry.NONE);

@@ -44,8 +44,11 @@ class ChangeOriginTest {
         "pve-ha-crm, renamed, PROXMOX",
         "pvestatd, renamed, PROXMOX",
         "sed, sed, OTHER",
-        "bash, locked, OTHER",
+        "bash, renamed, OTHER",
         "jpmxcfs, locked, OTHER",
+        // The name and the way of saving disagree.
+        "prune-snaps, locked, UNKNOWN",
+        "qm, in place, PROXMOX",
         // The name leaves it open.
         "perl, locked, PROXMOX",
         "perl, sed, OTHER",
@@ -59,7 +62,7 @@ class ChangeOriginTest {
         "'', sed, OTHER",
         "'', in place, OTHER"
     })
-    void shouldDecideByTheAuthorAndElseByTheTraces(String program, String way, ChangeOrigin origin)
+    void shouldDecideByTheAuthorAndTheTraces(String program, String way, ChangeOrigin origin)
             throws IOException {
         String text = "keyboard: fr\n";
         story.later(program.isEmpty() ? Author.UNKNOWN : new Author(0, 0, 7, program));
@@ -133,6 +136,22 @@ class ChangeOriginTest {
         story.move("nodes/node1/qemu-server/sedA1", GUEST);
 
         assertEquals(List.of("vm 100: section [s1] removed"), story.wordsAfter(start));
+    }
+
+    /** The task saves a line before and after its hook, and all steps are one change. */
+    @ParameterizedTest
+    @CsvSource({"lock: backup, OTHER", "lock: snapshot, UNKNOWN", "memory: 512, UNKNOWN"})
+    void shouldNotTakeTheEditOfAHookForProxmox(String line, ChangeOrigin origin)
+            throws IOException {
+        Author task = story.task("root@pam", "vzdump 100");
+        Author hook = new Author(0, Author.NO_LOGIN, 8, "sed", "root@pam", "vzdump 100");
+
+        story.later(task).save(GUEST, line + "\n" + WHOLE);
+        story.by(hook).write(GUEST, line + "\n" + PLAIN);
+        story.by(task).save(GUEST, PLAIN);
+        story.later(hook).write(GUEST, WHOLE);
+
+        assertEquals(List.of(origin, ChangeOrigin.OTHER), origins());
     }
 
     @Test

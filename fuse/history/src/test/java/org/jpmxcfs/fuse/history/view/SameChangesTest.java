@@ -135,7 +135,7 @@ class SameChangesTest {
                 story.at(second.plusMillis(node.nextInt(900))).by(isOrigin ? by : Author.UNKNOWN);
                 long first = story.lastIndex() + 1;
                 for (int saves = 1 + cluster.nextInt(2); saves > 0; saves--) {
-                    act(story, cluster);
+                    act(story, cluster, by.pid());
                 }
                 long last = story.lastIndex();
                 for (long index = first; index <= last && !isOrigin; index++) {
@@ -158,17 +158,17 @@ class SameChangesTest {
         }
     }
 
-    private static void act(ClusterStory story, Random random) throws IOException {
+    private static void act(ClusterStory story, Random random, int pid) throws IOException {
         String path = FILES.get(random.nextInt(FILES.size()));
         String text =
                 "cores: %d\n%s"
                         .formatted(random.nextInt(3), random.nextBoolean() ? "lock: clone\n" : "");
         switch (random.nextInt(story.files().containsKey(path) ? 7 : 4)) {
-            case 0 -> story.save("user.cfg", "group:g%d:::\n".formatted(random.nextInt(3)));
+            case 0 -> story.saveAs(pid, "user.cfg", "group:g%d:::\n".formatted(random.nextInt(3)));
             case 1 -> story.write(path, text);
             case 4 -> story.rewrite(path, text);
             case 5 -> story.delete(path);
-            default -> story.save(path, text);
+            default -> story.saveAs(pid, path, text);
         }
     }
 

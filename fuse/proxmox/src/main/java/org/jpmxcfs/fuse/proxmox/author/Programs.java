@@ -18,16 +18,6 @@ public final class Programs {
                     "pvenode",
                     "ha-manager");
 
-    private static final Set<String> PROXMOX_SERVICES =
-            Set.of(
-                    "pvestatd",
-                    "pvescheduler",
-                    "pveproxy",
-                    "pve-firewall",
-                    "qmeventd",
-                    "qmrestore",
-                    "vzdump");
-
     private Programs() {}
 
     /** Whether one run of the program is one action. */
@@ -49,22 +39,5 @@ public final class Programs {
     public static boolean isAnyOfProxmox(Author by) {
         return isOfProxmox(by)
                 || Stream.of("pve", "proxmox", "qm", "vzdump").anyMatch(by.program()::startsWith);
-    }
-
-    /** Whether it is one of Proxmox's services or tools that write by themselves. */
-    public static boolean isServiceOfProxmox(Author by) {
-        return by.isHa() || PROXMOX_SERVICES.contains(by.program().split(" ", 2)[0]);
-    }
-
-    /** Whether it may be a further tool of Proxmox, or a script that calls Proxmox's modules. */
-    public static boolean mayRunProxmox(Author by) {
-        return isAnyOfProxmox(by)
-                || by.program().equals("perl")
-                || by.program().startsWith("lxc-pve");
-    }
-
-    /** Whether one save may take several processes and steps, as with a shell or an editor. */
-    public static boolean isByHand(Author by) {
-        return !by.isApiWorker() && !by.isTask() && !isCommand(by);
     }
 }

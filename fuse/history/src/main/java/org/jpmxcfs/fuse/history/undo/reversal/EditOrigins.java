@@ -38,7 +38,7 @@ public record EditOrigins(
         }
         Map<String, ChangeOrigin> parts = new HashMap<>();
         for (Change change : changes) {
-            ChangeOrigin origin = originOf(change.head());
+            ChangeOrigin origin = change.head().originOfEffects();
             change.files().stream()
                     .flatMap(file -> file.objects().stream())
                     .flatMap(EditOrigins::partsOf)
@@ -46,7 +46,7 @@ public record EditOrigins(
         }
         ChangeOrigin others =
                 changes.stream()
-                        .map(change -> originOf(change.head()))
+                        .map(change -> change.head().originOfEffects())
                         .reduce(EditOrigins::combined)
                         .orElse(ChangeOrigin.PROXMOX);
         return new EditOrigins(parts, others, byHandSince(changes));
@@ -55,14 +55,6 @@ public record EditOrigins(
     /** Whether a change has restored a backup over the guest, which frees all its snapshots. */
     public static boolean replacesGuest(Change change) {
         return change.objects().stream().anyMatch(object -> object.has(Event.Restored.class));
-    }
-
-    /** The origin of a change, where an undo counts as an edit, and a gap as unknown. */
-    public static ChangeOrigin originOf(ChangeHead change) {
-        if (change.isEdit()) {
-            return ChangeOrigin.OTHER;
-        }
-        return change.madeBy() == ChangeOrigin.PROXMOX ? change.madeBy() : ChangeOrigin.UNKNOWN;
     }
 
     private static ChangeOrigin combined(ChangeOrigin one, ChangeOrigin other) {

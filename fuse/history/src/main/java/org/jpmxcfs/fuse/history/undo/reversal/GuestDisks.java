@@ -191,13 +191,13 @@ final class GuestDisks {
         String risk =
                 "%s of %s is on %s now, and %s lacks what was written since"
                         .formatted(change.name(), section, next, old);
-        if (volumes.isByHand()) {
+        if (volumes.isEdit()) {
             findings.add(risk);
         } else {
             obstacles.add(
                     new RefusedException(risk, "set it back by hand if that does not matter"));
         }
-        return volumes.isByHand();
+        return volumes.isEdit();
     }
 
     private boolean canLeave(String slot, Optional<String> source) {

@@ -393,6 +393,14 @@ public final class GuestReversal {
         if (isEdit
                 && change.effect() != ObjectChange.Effect.CHANGED
                 && !hasLostData(change, before)) {
+            String note =
+                    key
+                            + ": only the sections of snapshots come back; check that the disks still have these snapshots";
+            if (change.effect() == ObjectChange.Effect.REMOVED
+                    && now.isEmpty()
+                    && !notes.contains(note)) {
+                notes.add(note);
+            }
             return FileReversal.reverted(change, before.file(), after.file(), present);
         } else if (change.effect() == ObjectChange.Effect.REMOVED
                 && origins.isUnknown(change.key())) {

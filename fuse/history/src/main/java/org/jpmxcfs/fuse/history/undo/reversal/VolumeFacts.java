@@ -15,7 +15,7 @@ import org.jpmxcfs.materializer.views.GuestPath;
  * @param canAskStorages whether {@code isMissing} has a source
  * @param mayHaveFreed whether the change may have freed or renamed the volumes that it dropped, as
  *     Proxmox does and an editor does not
- * @param isByHand whether it is known to have only edited the file
+ * @param isEdit whether it is known to have only edited the file
  * @param hasReplacedData whether the change is a rollback, or the restoration of a backup
  * @param createdLater volumes that later changes created; Proxmox reuses the names of freed ones
  * @param copies the volumes to which later changes moved the data of others, by those others
@@ -27,7 +27,7 @@ public record VolumeFacts(
         Predicate<String> isMissing,
         boolean canAskStorages,
         boolean mayHaveFreed,
-        boolean isByHand,
+        boolean isEdit,
         boolean hasReplacedData,
         Set<String> createdLater,
         Map<String, String> copies,
