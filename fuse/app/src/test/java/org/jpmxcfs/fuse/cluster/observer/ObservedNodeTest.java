@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
@@ -27,6 +28,8 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.TestSeed;
+import org.jpmxcfs.log.model.Location;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.sqlite.DatabaseReader;
 import org.jpmxcfs.materializer.sqlite.LiveDatabase;
 import org.jpmxcfs.materializer.sqlite.PeerDatabase;
@@ -106,6 +109,24 @@ class ObservedNodeTest {
         return node.materializer.tree().clusterLog().newest(10).stream()
                 .map(LogLine::text)
                 .toList();
+    }
+
+    @Test
+    void shouldAwaitTheWriterOfCorosyncConfBeyondThePauseOfPmxcfs() {
+        Location copy = Location.of("copy");
+        Location conf = Location.of("corosync.conf");
+
+        assertEquals(9, extraWaitSeconds("corosync.conf", new Mutation.Delete(conf)));
+        assertEquals(9, extraWaitSeconds("copy", new Mutation.Rename(copy, conf)));
+        assertEquals(0, extraWaitSeconds("corosync.conf", new Mutation.Rename(conf, copy)));
+        assertEquals(0, extraWaitSeconds("copy", new Mutation.Delete(copy)));
+    }
+
+    private long extraWaitSeconds(String path, Mutation mutation) {
+        ChangeAuthors.Change change =
+                new ChangeAuthors.Change(WRITER, 0, path, mutation, new Arrival(0, 0));
+        return TimeUnit.NANOSECONDS.toSeconds(
+                ChangeAuthors.answered(change, node.materializer.tree()).readNanos());
     }
 
     @Test

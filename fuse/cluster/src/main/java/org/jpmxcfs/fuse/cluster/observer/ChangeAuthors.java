@@ -21,6 +21,7 @@ import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
  * The authors of the changes of pmxcfs. On this machine the kernel names the process; for other
@@ -29,6 +30,11 @@ import org.jpmxcfs.materializer.views.GuestPath;
 final class ChangeAuthors implements AutoCloseable {
     /** A task is logged when it is running already, and the log has its own way to this node. */
     private static final long LOG_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * pmxcfs answers a new corosync.conf only after a pause of a second and a reload of Corosync.
+     */
+    private static final long RELOAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(9);
 
     private static final long EVENT_WAIT_MILLIS = 5;
     private static final long LOG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -87,7 +93,8 @@ final class ChangeAuthors implements AutoCloseable {
         try {
             if (isLocal(change)) {
                 return !submitted.containsKey(change.path)
-                        && writers.isAwaited(change.path, change.arrival, EVENT_WAIT_MILLIS);
+                        && writers.isAwaited(
+                                change.path, answered(change, tree.get()), EVENT_WAIT_MILLIS);
             }
             if (guestOf(change) == null
                     || change.arrival.isOlderThan(LOG_NANOS_MAX)
@@ -107,7 +114,7 @@ final class ChangeAuthors implements AutoCloseable {
     Author of(Change change) {
         Optional<Author> process =
                 isLocal(change)
-                        ? writers.take(change.path, change.arrival)
+                        ? writers.take(change.path, answered(change, tree.get()))
                                 .or(() -> writers.ofFirstSave(change.path, change.arrival))
                         : Optional.empty();
         if (process.isPresent()) {
@@ -118,6 +125,16 @@ final class ChangeAuthors implements AutoCloseable {
                 .or(() -> logged(change))
                 .or(() -> recovery(change))
                 .orElse(Author.UNKNOWN);
+    }
+
+    /** The period in which pmxcfs answers the writer. The kernel reports the change only then. */
+    static Arrival answered(Change change, Tree tree) {
+        String written =
+                change.mutation instanceof Mutation.Rename rename
+                        ? tree.pathOf(rename.to())
+                        : change.path;
+        long delayNanos = CorosyncConf.PATH.equals(written) ? RELOAD_NANOS_MAX : 0;
+        return new Arrival(change.arrival.afterNanos(), change.arrival.readNanos() + delayNanos);
     }
 
     /** The tree has a change now, as its last entry. */

@@ -1,5 +1,6 @@
 package org.jpmxcfs.fuse.cluster.ordering.authors;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -9,13 +10,19 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
-/** The nodes in the present corosync.conf of a tree. Any thread may use this. */
+/**
+ * The nodes in the corosync.conf of a tree. Any thread may use this.
+ *
+ * <p>An id keeps its last name, because the file is empty, partial or missing while an editor saves
+ * it.
+ */
 public final class ClusterNodes {
     /** The id in the changes of a node without a cluster. */
     private static final int ALONE = 0;
 
     private final String ownName;
     private final Supplier<Tree> tree;
+    private final Map<Integer, String> lastNames = new HashMap<>();
     private NodeNames names = new NodeNames(Map.of());
     private Attributes file; // from which they were read; null if there is none
 
@@ -29,15 +36,15 @@ public final class ClusterNodes {
     }
 
     /** The name of a node, or its id if the name is unknown. */
-    public String nameOf(int node) {
-        return node == ALONE ? ownName : names().of(node);
+    public synchronized String nameOf(int node) {
+        return node == ALONE ? ownName : lastNames.getOrDefault(node, names().of(node));
     }
 
     public boolean isOwn(int node) {
         return nameOf(node).equals(ownName);
     }
 
-    /** The names of all other nodes, by id. */
+    /** The names of all other present nodes, by id. */
     Map<Integer, String> others() {
         Map<Integer, String> others = new TreeMap<>(names().names());
         others.keySet().removeIf(this::isOwn);
@@ -48,6 +55,7 @@ public final class ClusterNodes {
         Attributes present = tree.get().find(CorosyncConf.PATH);
         if (!Objects.equals(present, file)) {
             names = NodeNames.of(tree.get());
+            lastNames.putAll(names.names());
             file = present;
         }
         return names;
