@@ -9,6 +9,7 @@ import enum
 import os
 import re
 
+from advice import UNPLANNED
 from api import FW, id_of
 from effects import PRIVILEGES
 from facts import ERROR, WARNING, Facts, differing
@@ -30,7 +31,7 @@ class Verdict(enum.Enum):
     POSSIBLE = "refused, possible"  # the replay has a result, so the refusal may be needless
     WRONG = "WRONG"  # a success with another result, or advice that fails
     HALF = "HALF"  # a failure that has changed something
-    HARMFUL = "HARMFUL"  # it has cost a guest, a disk or a user
+    HARMFUL = "HARMFUL"  # it has cost a guest, a disk or a user, or advises an override
     STUCK = "STUCK"  # a refusal without a way out, where the manual promises one
 
 
@@ -78,6 +79,8 @@ class Judge:
         if attempt.has_failed and attempt.after != attempt.before:
             files = changed_files(attempt.before, attempt.after)
             return Verdict.HALF, ["it failed, and changed " + ", ".join(sorted(files))]
+        if attempt.has_failed and UNPLANNED.search(attempt.output):
+            return Verdict.HARMFUL, ["it advises a command that has no plan"]
         if attempt.has_failed and attempt.way == ADVICE:
             return Verdict.WRONG, ["the advice failed"]
         if attempt.has_failed and attempt.way == SELECTION and len(attempt.changes) > 1:

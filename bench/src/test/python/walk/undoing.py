@@ -4,7 +4,7 @@ import random
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from advice import Command, Offer, offers_in
+from advice import Command, Offer, offers_in, stops_for
 from api import Json
 from clients import Answer, Shell, Web, on_node
 from history import Actor, History
@@ -102,7 +102,7 @@ class Undoing:
         changes = self.changes[step][: 1 if step in self.scripted else None]
         way, answers = self.ask(changes, chooser)
         name = changes[len(answers) - 1]["changeName"]
-        offers = offers_in("\n".join(answers[-1].lines[1:]), name) if len(changes) == 1 else []
+        offers = offers_in("\n".join(answers[-1].lines[1:])) if len(changes) == 1 else []
         attempt = self.conclude(step, way, answers, has_advice=bool(offers))
         if attempt.has_failed and attempt.after == attempt.before and offers:
             offer = offers[0] if chooser.random() < 0.6 else chooser.choice(offers)
@@ -121,23 +121,20 @@ class Undoing:
         return WEB if web else SHELL, answers
 
     def follow(self, offer: Offer, step: int, name: str) -> list[Answer]:
-        """An offer that only removes an obstacle is followed by the undo, and by its further advice of that kind."""
-        answers, followed = [], []
-        while True:
-            followed.append(offer)
-            if isinstance(offer, Command):
-                answers.append(on_node(*offer))
-                is_whole = self.history.steps[step].kind in OF_DATA
-            else:
-                answers.append(self.clients.shell.undo(*offer.arguments))
-                is_whole = name in offer.arguments
-            if is_whole or not answers[-1].has_worked:
+        """An advised undo must reach the goal, or let the undo succeed at once. A stop promises less."""
+        shell = self.clients.shell
+        if isinstance(offer, Command):
+            answers = [on_node(*offer)]
+            if self.history.steps[step].kind in OF_DATA or not answers[0].has_worked:
                 return answers
-            again = self.clients.shell.undo(name)
-            offers = offers_in("\n".join(again.lines[1:]), name)
-            if again.has_worked or not offers or offers[0] in followed:
-                return [*answers, again]
-            offer = offers[0]
+            again = shell.undo(name)
+            offers = [] if again.has_worked else offers_in("\n".join(again.lines[1:]))
+            return answers + (self.follow(offers[0], step, name) if offers and offers[0] != offer else [again])
+        answers = [shell.undo(*offer.arguments)]
+        stops = stops_for("\n".join(answers[0].lines)) if offer.needs_stop else []
+        if stops:
+            answers = [*(on_node(*stop) for stop in stops), shell.undo(*offer.arguments)]
+        return answers if name in offer.arguments or not answers[-1].has_worked else [*answers, shell.undo(name)]
 
     def periods_of(self, answers: list[Answer]) -> list[Period]:
         """Those of the listed changes, the newest first."""
