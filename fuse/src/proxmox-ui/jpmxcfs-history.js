@@ -430,7 +430,7 @@
     if (plan.forRoot.length) {
       html += paragraph("Only a root shell can do this part:") + effectsHtml(plan.forRoot);
       html += plan.reason ? reasonHtml(plan.reason) : "";
-      html += paragraph(`As root on ${plan.source}, this does the whole undo:`) + commandHtml(plan.command);
+      html += paragraph(`As root on ${plan.source}, this previews the whole undo and asks:`) + commandHtml(plan.command);
     }
     return html + plan.notes.map(sentence).map(paragraph).join("") || paragraph("No setting has to be set back.");
   }

@@ -374,7 +374,7 @@ public record HistoryTab(
             throw new RefusedException(
                     "change %s cannot be undone by requests: it would create, remove or rewrite a whole file"
                             .formatted(label),
-                    "run '%s' in a root shell".formatted(command));
+                    "'%s' in a root shell shows a preview and asks".formatted(command));
         }
         // An empty plan has notes if the undo is pending. The route shows only the first note.
         String reason =
@@ -396,9 +396,10 @@ public record HistoryTab(
                 "");
     }
 
-    /** The tab has no cascade, but its user can undo the changes of one in turn. */
+    /** The tab has no cascade. With several dependents, it would next advise undoing its undo. */
     private static RefusedException withWayInTab(DependentChangesException refused) {
         return refused.offer()
+                .filter(plan -> plan.changes().size() == 2)
                 .map(plan -> plan.changes().get(0).label())
                 .map(
                         newest ->

@@ -93,6 +93,10 @@ class TabUndoTest {
         assertTrue(
                 refusal.matches(".* in change (\\w+); undo change \\1 first, or 'jpmxcfs undo .*"),
                 refusal);
+
+        history.save("a@pve", WEB, "cores: 4\n");
+        String ofThree = refusal(OWNER, 100, change);
+        assertTrue(ofThree.matches(".* in change \\w+; 'jpmxcfs undo .* --cascade.*"), ofThree);
     }
 
     @Test
@@ -184,7 +188,7 @@ class TabUndoTest {
 
         String refusal = refusal(ROOT, 100, damage);
 
-        assertTrue(refusal.endsWith("in a root shell"), refusal);
+        assertTrue(refusal.endsWith("in a root shell shows a preview and asks"), refusal);
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.cli.options;
 import java.util.Optional;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationTarget;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Option;
 
@@ -16,7 +17,11 @@ public final class ApiOption {
     private boolean isWithout;
 
     public RestorationTarget target(LiveMount mount) throws UserException {
+        Optional<ProxmoxApi> api = ProxmoxApi.of(mount.point());
         return new RestorationTarget(
-                mount.files(), isWithout ? Optional.empty() : ProxmoxApi.of(mount.point()));
+                mount.files(),
+                isWithout ? Optional.empty() : api,
+                ProxmoxRelease.installed(),
+                isWithout && api.isPresent());
     }
 }

@@ -146,7 +146,7 @@ public record UndoDialogue(
         } else if (!report.skipped().isEmpty()) {
             throw new UserException(
                     Plural.of(report.skipped().size(), "change")
-                            + " cannot be undone; the lines above say why");
+                            + " cannot be undone; the lines above say why, and 'jpmxcfs undo ID --dry-run' examines one alone");
         } else if (!report.remaining().isEmpty()) {
             throw new UserException(
                     "the undo does not repair all that the change broke; correct the rest by hand, and run 'jpmxcfs check'");

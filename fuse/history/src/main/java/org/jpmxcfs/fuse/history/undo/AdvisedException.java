@@ -37,12 +37,12 @@ final class AdvisedException extends RefusedException {
         this.advice = advice;
     }
 
-    /** A refusal with another reason and a further remedy. It keeps its commands, if it has any. */
-    static RefusedException extended(RefusedException refused, String reason, String further) {
+    /** A refusal with a further remedy. It keeps its commands, if it has any. */
+    static RefusedException extended(RefusedException refused, String further) {
         String remedy = refused.remedy().isEmpty() ? further : refused.remedy() + "; " + further;
         return refused instanceof AdvisedException advised
-                ? new AdvisedException(reason, remedy, advised.advice)
-                : new RefusedException(reason, remedy);
+                ? new AdvisedException(refused.reason(), remedy, advised.advice)
+                : new RefusedException(refused.reason(), remedy);
     }
 
     /** Each advice once. Migrations come last, since all commands are for the present nodes. */

@@ -43,7 +43,7 @@ record CertificatePair(String certificate, String key) {
         return new RefusedException(
                 "%s and %s are undone together or not at all"
                         .formatted(Printable.path(certificate), Printable.path(key)),
-                "to get both back, undo the change of each with --force");
+                "");
     }
 
     /** A key has the name of its certificate; that of one in the root directory is in priv. */

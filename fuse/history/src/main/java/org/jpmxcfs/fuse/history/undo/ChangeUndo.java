@@ -35,6 +35,9 @@ import org.jpmxcfs.materializer.history.BackgroundPaths;
 
 /** Takes back one change in a draft, as a whole or not at all, by the {@link UndoTable}. */
 final class ChangeUndo {
+    /** Begins the reason of a refusal that holds only if Proxmox made the change. */
+    static final String DOUBT = "it is unknown whether Proxmox made it; if so, ";
+
     /** What all changes of one undo are planned with. */
     record Context(
             HistoryView view,
@@ -182,12 +185,9 @@ final class ChangeUndo {
 
     /** Accepts, only if forced, a draft that is right unless Proxmox made the change. */
     private Draft despiteDoubt(Draft draft, RefusedException ifByProxmox) throws RefusedException {
-        String doubt = "it is unknown whether Proxmox made it; if so, " + ifByProxmox.reason();
+        String doubt = DOUBT + ifByProxmox.reason();
         if (!context.options.isForced()) {
-            throw AdvisedException.extended(
-                    ifByProxmox,
-                    doubt,
-                    "if an editor did, %s writes it back".formatted(forcedCommand()));
+            throw ifByProxmox.withReason(doubt);
         }
         draft.addFinding(doubt);
         return draft;
@@ -214,7 +214,7 @@ final class ChangeUndo {
             }
         }
         new DroppedEntries(context, change.head(), takenBack).restoreIn(draft, before);
-        new Dependence(context, change, takenBack, draft).check(before, forcedCommand());
+        new Dependence(context, change, takenBack, draft).check(before);
         entries.stream()
                 .filter(entry -> entry.is(Treatment.PARTLY_REVERSED))
                 .forEach(entry -> draft.note(entry.verdict.text()));
@@ -227,13 +227,6 @@ final class ChangeUndo {
                     : new RefusedException(String.join("; ", notes), "");
         }
         return draft;
-    }
-
-    /** The command that forces the undo of this change alone, in quotes. */
-    String forcedCommand() {
-        return new UndoOptions(true)
-                .withSettings(isSingle ? context.options.settings() : List.of())
-                .commandFor(change.head(), named);
     }
 
     private void check(Entry entry, Draft draft) throws IOException {

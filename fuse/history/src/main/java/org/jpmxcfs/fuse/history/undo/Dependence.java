@@ -82,12 +82,8 @@ final class Dependence {
         this.draft = draft;
     }
 
-    /**
-     * Refuses the edits since an earlier draft if they have dependents; if forced, lists them.
-     *
-     * @param forced the command that forces the undo
-     */
-    void check(Draft before, String forced) throws IOException {
+    /** Refuses the edits since an earlier draft if they have dependents; if forced, lists them. */
+    void check(Draft before) throws IOException {
         Map<String, List<ObjectChange>> edits = draft.editsSince(before);
         List<ObjectChange> named =
                 NameUse.ofNamedObjects(edits.values().stream().flatMap(List::stream).toList());
@@ -112,7 +108,7 @@ final class Dependence {
         for (ObjectChange edit : named) {
             checkUsers(edit);
         }
-        conclude(forced);
+        conclude();
     }
 
     /** An object of the change must not have been removed or created again since. */
@@ -260,7 +256,7 @@ final class Dependence {
                                         users.size() > USERS_NAMED_MAX ? " and others" : "")));
     }
 
-    private void conclude(String forced) throws DependentChangesException {
+    private void conclude() throws DependentChangesException {
         // A cascade takes the dependents back, so it forces only what remains.
         boolean isForced = context.options().isForced() && !context.options().cascades();
         List<Obstacle> blocking =
@@ -282,7 +278,7 @@ final class Dependence {
                 Printable.line(first.text),
                 first.risk == Risk.SUCCESSOR_INHERITS
                         ? "make the change in Proxmox if that one is meant"
-                        : forced + " undoes it alone",
+                        : "",
                 dependents,
                 first.risk == Risk.ALTERED_OBJECT,
                 context.options().authors());

@@ -81,10 +81,7 @@ record FileUndo(
         } catch (ConflictException conflict) {
             List<ChangeHead> since = later.touching(conflict.object(), conflict.setting());
             if (!isUndoneWithOthers(since)) {
-                throw refusal(
-                        conflict.getMessage(),
-                        conflict.object().isEmpty() ? whole() : byHand(),
-                        since);
+                throw refusal(conflict.getMessage(), byHand(), since);
             }
         }
     }
@@ -150,18 +147,14 @@ record FileUndo(
                 && !named.equals(Optional.of(path))
                 && (present.isEmpty()
                         || RestorationPlan.haveOtherMembers(present, reversal.content()))) {
-            throw new RefusedException(
-                    UndoTable.OTHER_MEMBERS,
-                    "use 'jpmxcfs cluster', or name the file: 'jpmxcfs undo %s %s'"
-                            .formatted(change.head().label(), path));
+            throw new RefusedException(UndoTable.OTHER_MEMBERS, "");
         }
         if (path.equals(OwnPortRule.PATH)
                 && !named.equals(Optional.of(path))
                 && OwnPortRule.isLost(present, reversal.content())) {
             throw new RefusedException(
                     "it opened the port by which the members of the cluster reach each other",
-                    "if you are sure, name the file: 'jpmxcfs undo %s %s'"
-                            .formatted(change.head().label(), path));
+                    "they may lose quorum without that rule");
         }
         if (change.head().isDirectEdit()) {
             draft.noteWay(path, true); // the API may not know what the edit has made unreadable
@@ -179,7 +172,7 @@ record FileUndo(
         } else if (present.isEmpty()) {
             throw refusal(
                     Printable.path(file.path()) + " no longer exists",
-                    whole(),
+                    byHand(),
                     later.touching(Optional.empty(), Optional.empty()));
         }
         Optional<byte[]> content =
@@ -187,7 +180,7 @@ record FileUndo(
                         ? present
                         : FileReversal.of(new Versions(source, before, after, present)).content();
         if (atSource.isPresent() && !Versions.isSame(atSource, content)) {
-            throw refusal(Printable.path(source) + " exists again", whole(), List.of());
+            throw refusal(Printable.path(source) + " exists again", byHand(), List.of());
         }
         draft.put(source, content);
         draft.put(file.path(), Optional.empty());
@@ -295,23 +288,13 @@ record FileUndo(
                         .isPresent();
     }
 
-    /** The remedy for a file without objects. In any other, it could remove disks or users. */
-    private String whole() {
-        return file.pathBefore()
-                .map(
-                        path ->
-                                "'jpmxcfs restore %s --at=%d' brings back the whole version"
-                                        .formatted(Printable.path(path), file.indexBefore()))
-                .orElse("");
-    }
-
     private String byHand() {
         return file.pathBefore()
                 .map(
                         path ->
-                                "'jpmxcfs show %s --at=%d' has the earlier values, to set them in Proxmox"
+                                "'jpmxcfs show %s --at=%d' prints the earlier version"
                                         .formatted(Printable.path(path), file.indexBefore()))
-                .orElse("remove it in Proxmox if that is wanted");
+                .orElse("");
     }
 
     private RefusedException refusal(String what, String remedy, List<ChangeHead> causes) {

@@ -256,12 +256,14 @@ final class LaterChanges {
                                                 || object.key()
                                                         .equals(key.withSection(ObjectKey.PENDING)))
                         .flatMap(object -> object.settings().stream())
-                        .map(SettingChange::name)
+                        .flatMap(
+                                it ->
+                                        Stream.concat(
+                                                Stream.of(it.name()), GuestSettings.namesIn(it)))
                         .anyMatch(
                                 name ->
-                                        name.equals(GuestSettings.DELETE)
-                                                || setting.map(name::equals)
-                                                        .orElse(!GuestSettings.isState(name)));
+                                        setting.map(name::equals)
+                                                .orElse(!GuestSettings.isState(name)));
     }
 
     /** The settings that differ between two contents; of a guest, those that were chosen. */

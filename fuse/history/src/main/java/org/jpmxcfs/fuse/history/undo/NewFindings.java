@@ -151,8 +151,8 @@ final class NewFindings {
         }
     }
 
-    /** The refusal of an undo with findings, and with the command that forces it. */
-    static RefusedException refusal(List<String> findings, String forced) {
+    /** The refusal of an undo with findings. */
+    static RefusedException refusal(List<String> findings) {
         List<String> named = findings.subList(0, Math.min(NAMED_MAX, findings.size()));
         int more = findings.size() - named.size();
         return new RefusedException(
@@ -161,7 +161,7 @@ final class NewFindings {
                                 findings.size() == 1 ? "a finding" : "findings",
                                 String.join(" | ", named),
                                 more > 0 ? " | %d more".formatted(more) : ""),
-                forced + " undoes it all the same");
+                "");
     }
 
     private void addRemoval(Draft draft, GuestPath guest, List<String> findings)

@@ -281,12 +281,11 @@ final class SelectionUndo {
         outcomes.subList(count, outcomes.size()).clear();
         some.forEach(change -> takenBack.remove(change.head().number()));
         if (some.size() == 1) {
-            String forced = undoOf(some.get(0)).forcedCommand();
             RefusedException refusal =
                     CertificatePair.splitBy(trial).stream()
                             .findFirst()
                             .map(CertificatePair::refusal)
-                            .orElseGet(() -> NewFindings.refusal(findings, forced));
+                            .orElseGet(() -> NewFindings.refusal(findings));
             outcomes.add(new Outcome(some.get(0), Optional.of(refusal)));
         } else {
             undoAvoiding(some.subList(0, some.size() / 2), draft);
@@ -358,7 +357,7 @@ final class SelectionUndo {
             throw new RefusedException(
                     "it was left out because of a secret (%s)"
                             .formatted(String.join(" | ", secrets)),
-                    "if that is wanted, run 'jpmxcfs undo %s'".formatted(change.head().label()));
+                    "");
         }
         if (!stayingSecrets.isEmpty()) {
             requireSecrets(before, next);

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -12,18 +13,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
+import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Action;
+import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
  * Plans to take back one change, alone or in a <em>cascade</em>: after the later changes that
  * depend on it, and those that depend on them, newest first.
+ *
+ * <p>Only this class adds an undo command to a refusal, and only after planning that command.
  */
 final class SingleUndo {
     private static final int LISTED_MAX = 10;
@@ -45,18 +53,13 @@ final class SingleUndo {
 
     UndoPlan plan() throws IOException {
         try {
-            return attempt();
-        } catch (DependentChangesException refused) {
-            if (!context.options().cascades()) {
-                throw withOffer(refused);
-            }
-            try {
-                return cascade(refused);
-            } catch (RefusedException cascadeRefused) {
-                throw refusal(dependents.isEmpty() ? "" : " with " + labels(), cascadeRefused);
-            }
+            return context.options().cascades() ? cascade() : attempt();
         } catch (RefusedException refused) {
-            throw refusal("", refused);
+            if (refused instanceof DependentChangesException dependent
+                    && !context.options().cascades()) {
+                throw withOffer(dependent);
+            }
+            throw refusal(dependents.isEmpty() ? "" : " with " + labels(), withOverride(refused));
         }
     }
 
@@ -85,8 +88,7 @@ final class SingleUndo {
         List<ChangeHead> heads = all.stream().map(Change::head).toList();
         List<String> findings = new NewFindings(with.past(), heads).of(draft);
         if (!findings.isEmpty() && !with.options().isForced()) {
-            throw NewFindings.refusal(
-                    findings, with.options().withForce(true).commandFor(change.head(), named));
+            throw NewFindings.refusal(findings);
         }
         boolean isPartial = !part.equals(change);
         List<String> remaining =
@@ -107,23 +109,22 @@ final class SingleUndo {
         for (GuestPath guest : present.guests()) {
             if (draft.broughtBack(guest.id()).isPresent() && draft.guest(guest.id()).isPresent()) {
                 throw new RefusedException(
-                        "an earlier guest would take the place of " + ObjectFile.keyOf(guest),
-                        "undo them one at a time");
+                        "an earlier guest would take the place of " + ObjectFile.keyOf(guest), "");
             }
         }
     }
 
     /** Adds the dependents that each attempt names, until one succeeds or names no further ones. */
-    private UndoPlan cascade(DependentChangesException first) throws IOException {
-        DependentChangesException refused = first;
-        while (addDependents(refused.dependents())) {
+    private UndoPlan cascade() throws IOException {
+        while (true) {
             try {
                 return attempt();
-            } catch (DependentChangesException further) {
-                refused = further;
+            } catch (DependentChangesException refused) {
+                if (!addDependents(refused.dependents())) {
+                    throw refused;
+                }
             }
         }
-        throw refused;
     }
 
     private boolean addDependents(List<ChangeHead> found) throws IOException {
@@ -134,19 +135,38 @@ final class SingleUndo {
                 continue;
             } else if (dependents.size() == Dependence.DEPENDENTS_MAX) {
                 throw new RefusedException(
-                        "more than %d changes depend on it".formatted(dependents.size()),
-                        "undo the newest of them first");
+                        "more than %d changes depend on it".formatted(dependents.size()), "");
             }
             dependents.put(number, context.view().unabridged(number).orElseThrow());
         }
         return dependents.size() > count;
     }
 
+    /** Adds the command that overrides a refusal, by force or by naming a file. */
+    private RefusedException withOverride(RefusedException refused) throws IOException {
+        UndoOptions options = context.options();
+        String text =
+                refused.reason().startsWith(ChangeUndo.DOUBT)
+                        ? "if an editor did, %s writes it back"
+                        : "%s undoes it all the same";
+        Optional<Way> way =
+                options.isForced()
+                        ? Optional.empty()
+                        : way(change, named, options.withForce(true), text);
+        // corosync.conf is edited in a copy, which need not come back.
+        List<ChangedFile> files = new ArrayList<>(change.files());
+        files.removeIf(it -> change.files().size() > 1 && !it.path().equals(CorosyncConf.PATH));
+        if (way.isEmpty() && named.isEmpty() && refused.remedy().isEmpty() && files.size() == 1) {
+            way = way(change.withFiles(files), Optional.of(files.get(0).path()), options, text);
+        }
+        return way.map(it -> AdvisedException.extended(refused, it.text)).orElse(refused);
+    }
+
     /** Adds all dependents to a refusal, and the ways that would work, the smallest first. */
     private DependentChangesException withOffer(DependentChangesException refused)
             throws IOException {
         UndoOptions options = context.options();
-        Optional<Way> alone = way(change, named, options.withForce(true), "undoes it alone");
+        Optional<Way> alone = way(change, named, options.withForce(true), "%s undoes it alone");
         Optional<Way> together = together(refused);
         Optional<Way> first = together.isPresent() ? Optional.empty() : sharedSettingsFirst();
         String remedy =
@@ -162,73 +182,111 @@ final class SingleUndo {
                 (refused.onlyUseObject() ? alone : together).map(Way::plan));
     }
 
-    /** The cascade, unless it is refused, or removes a guest, disk or user for something less. */
     private Optional<Way> together(DependentChangesException refused) throws IOException {
-        UndoPlan plan;
         try {
-            plan = cascade(refused);
+            addDependents(refused.dependents());
+            UndoPlan plan = cascade();
+            return offer(
+                    plan,
+                    context.options().withCascade(true).withForce(!plan.findings().isEmpty()),
+                    "%s undoes " + (dependents.size() == 1 ? "both" : "it with " + labels()));
         } catch (RefusedException cascadeRefused) {
             return Optional.empty();
         }
-        if (!addsValuables(change)
-                && dependents.values().stream().anyMatch(SingleUndo::addsValuables)) {
-            return Optional.empty();
-        }
-        UndoOptions options =
-                context.options().withCascade(true).withForce(!plan.findings().isEmpty());
-        String effect = dependents.size() == 1 ? "both" : "it with " + labels();
-        return Optional.of(
-                new Way(options.commandFor(change.head(), named) + " undoes " + effect, plan));
     }
 
-    /** Whether a change has created a guest or a user, or attached a disk. */
-    private static boolean addsValuables(Change change) {
-        return change.files().stream()
-                .flatMap(file -> file.objects().stream())
-                .filter(object -> !object.key().isSnapshot() && !object.key().isBuiltIn())
-                .anyMatch(
-                        object ->
-                                object.key().kind().isGuest()
-                                        ? object.effect() == Effect.ADDED || attachesDisk(object)
-                                        : object.effect() == Effect.ADDED
-                                                && object.key().kind() == ObjectKind.USER);
-    }
-
-    private static boolean attachesDisk(ObjectChange guest) {
-        return guest.settings().stream()
-                .filter(it -> Disk.of(it.name(), it.before()).isEmpty())
-                .flatMap(it -> Disk.of(it.name(), it.after()).stream())
-                .anyMatch(Disk::isAttached);
-    }
-
-    /** The undo of only those settings of the newest dependent that the change has, too. */
+    /** The undo of the settings that the newest dependent shares, if the change can go after it. */
     private Optional<Way> sharedSettingsFirst() throws IOException {
         if (dependents.isEmpty()) {
             return Optional.empty();
         }
         Change newest = dependents.get(dependents.firstKey());
         List<String> chosen = context.options().settings();
-        List<String> shared =
-                ChosenSettings.namesIn(newest).stream()
-                        .filter(
-                                (chosen.isEmpty() ? ChosenSettings.namesIn(change) : chosen)
-                                        ::contains)
-                        .toList();
-        UndoOptions options = context.options().withSettings(shared).withForce(false);
-        return shared.isEmpty()
-                ? Optional.empty()
-                : way(newest, Optional.empty(), options, "takes that back first");
-    }
-
-    /** A command that undoes one change; empty if that is refused. */
-    private Optional<Way> way(Change one, Optional<String> path, UndoOptions options, String effect)
-            throws IOException {
+        List<String> shared = new ArrayList<>(ChosenSettings.namesIn(newest));
+        shared.retainAll(chosen.isEmpty() ? ChosenSettings.namesIn(change) : chosen);
+        UndoOptions options = context.options().withForce(false);
+        SingleUndo both = new SingleUndo(context.with(options), change, named);
         try {
-            UndoPlan plan = new SingleUndo(context.with(options), one, path).attempt();
-            return Optional.of(new Way(options.commandFor(one.head(), path) + " " + effect, plan));
+            context.load(List.of(newest));
+            both.dependents.put(
+                    dependents.firstKey(), ChosenSettings.of(newest, shared, context.versions()));
+            if (shared.isEmpty() || !both.leadsBack(both.attempt())) {
+                return Optional.empty();
+            }
         } catch (RefusedException refused) {
             return Optional.empty();
         }
+        return way(
+                newest, Optional.empty(), options.withSettings(shared), "%s takes that back first");
+    }
+
+    /** Plans another undo command, and offers it unless it is refused. */
+    private Optional<Way> way(Change one, Optional<String> path, UndoOptions options, String text)
+            throws IOException {
+        SingleUndo undo = new SingleUndo(context.with(options), one, path);
+        try {
+            return undo.offer(options.cascades() ? undo.cascade() : undo.attempt(), options, text);
+        } catch (RefusedException refused) {
+            return Optional.empty();
+        }
+    }
+
+    /** Puts the command of a plan in place of a text's {@code %s}, if the plan leads back. */
+    private Optional<Way> offer(UndoPlan plan, UndoOptions options, String text) {
+        boolean needsStop = plan.files().actions().stream().anyMatch(Action::changesSlot);
+        String advice =
+                text.formatted(options.commandFor(change.head(), named))
+                        + (needsStop ? " while the guest is stopped" : "");
+        return leadsBack(plan) ? Optional.of(new Way(advice, plan)) : Optional.empty();
+    }
+
+    /** Whether a plan repairs everything, and removes no later guest, user or disk. */
+    private boolean leadsBack(UndoPlan plan) {
+        Set<String> removed = new HashSet<>();
+        for (Action action : plan.files().actions()) {
+            removed.addAll(attachedBetween(action.path(), action.wanted(), action.present()));
+        }
+        // The planned files do not show that a user gives way to an earlier one of the same name.
+        dependents.values().forEach(dependent -> removed.addAll(createdBy(dependent)));
+        createdBy(change).forEach(removed::remove);
+        FileVersions versions = context.versions();
+        for (ChangedFile file : change.files().stream().filter(ChangedFile::isOfGuest).toList()) {
+            attachedBetween(file.path(), versions.before(file), versions.after(file))
+                    .forEach(removed::remove);
+        }
+        return (dependents.isEmpty() || removed.isEmpty())
+                && plan.remaining().isEmpty()
+                && plan.files().keepsMembers();
+    }
+
+    /** The guests and users that a change has created. */
+    private static List<String> createdBy(Change change) {
+        return change.files().stream()
+                .flatMap(file -> file.objects().stream())
+                .filter(object -> object.effect() == Effect.ADDED)
+                .map(ObjectChange::key)
+                .filter(key -> key.section().isEmpty() && !key.isBuiltIn())
+                .filter(key -> key.kind().isGuest() || key.kind() == ObjectKind.USER)
+                .map(ObjectKey::toString)
+                .toList();
+    }
+
+    /** The volumes that only the later of two versions of a guest has attached, in any slot. */
+    private static List<String> attachedBetween(
+            String path, Optional<byte[]> earlier, Optional<byte[]> later) {
+        GuestPath guest = GuestPath.parse(path);
+        if (guest == null || earlier.isEmpty()) {
+            return List.of();
+        }
+        List<String> before = attached(guest, earlier).toList();
+        return attached(guest, later).filter(volume -> !before.contains(volume)).toList();
+    }
+
+    private static Stream<String> attached(GuestPath guest, Optional<byte[]> content) {
+        return GuestSettings.read(guest, content).stream()
+                .flatMap(GuestSettings::disks)
+                .filter(Disk::isAttached)
+                .map(Disk::volume);
     }
 
     private String labels() {

@@ -70,7 +70,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
         return new Verdict(
                 Treatment.LEFT,
                 "Proxmox has dropped an invalid part of " + object.key(),
-                event.cause().map("'jpmxcfs undo %s' brings it back"::formatted).orElse(""));
+                event.cause().map("that follows from change %s"::formatted).orElse(""));
     }
 
     /** An edit has no effect outside its file, until a guest is started with that. */
@@ -292,14 +292,12 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
 
     @Override
     public Verdict nodeJoined(Event.NodeJoined event) {
-        return unlessNamed(
-                OTHER_MEMBERS, "remove the node with 'pvecm delnode' or 'jpmxcfs node remove'");
+        return unlessNamed(OTHER_MEMBERS, "");
     }
 
     @Override
     public Verdict nodeLeft(Event.NodeLeft event) {
-        return unlessNamed(
-                OTHER_MEMBERS, "add the node with 'pvecm add' or 'jpmxcfs cluster invite'");
+        return unlessNamed(OTHER_MEMBERS, "");
     }
 
     // --- plain files -----------------------------------------------------------------------------
@@ -333,8 +331,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
         return new Verdict(
                 Treatment.LEFT,
                 path + " is runtime state that Proxmox maintains, and stays as it is",
-                "to write it all the same, name it: 'jpmxcfs undo %s %s'"
-                        .formatted(head.label(), path));
+                "");
     }
 
     private Verdict unlessNamed(String reason, String remedy) {

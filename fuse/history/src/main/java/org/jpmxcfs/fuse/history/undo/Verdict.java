@@ -6,7 +6,7 @@ import org.jpmxcfs.log.util.RefusedException;
  * An entry of the {@link UndoTable}: what an undo does about one event.
  *
  * @param text the note, or the reason of the refusal; empty if there is nothing to say
- * @param remedy what to run instead; empty unless it is refused or left
+ * @param remedy what to do instead, if anything; {@link SingleUndo} adds the commands of undo
  */
 record Verdict(Treatment treatment, String text, String remedy) {
     static final Verdict REVERSED = new Verdict(Treatment.REVERSED, "", "");

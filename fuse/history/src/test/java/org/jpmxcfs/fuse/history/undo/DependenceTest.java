@@ -180,6 +180,57 @@ class DependenceTest {
     }
 
     @Test
+    void shouldOfferToPutADiskBackOnItsBusAndKeepUnrelatedEdits() throws IOException {
+        save("storage.cfg", NAS);
+        String other = DISK.replace("scsi0", "virtio0");
+        save(GUEST, "boot: order=scsi0~cores: 1~" + DISK);
+        long detached = save(GUEST, "cores: 1~" + DISK.replace("scsi0", "unused0"));
+        long attached = save(GUEST, "cores: 1~" + other);
+        save(GUEST, "cores: 2~" + other);
+        assertContains("elsewhere, by anna@pve", bench.refusal(detached));
+        assertContains("in change " + bench.label(attached), bench.refusal(detached));
+        long boots = save(GUEST, "boot: order=virtio0~cores: 2~" + other);
+        save(GUEST, "boot: order=virtio0~cores: 2~" + other + "~~[PENDING]~delete: cores");
+
+        assertContains(" while the guest is stopped", refusal(detached).remedy());
+        cascade(detached, boots, attached);
+
+        for (String line : List.of("boot: order=scsi0", "cores: 2", DISK, "delete: cores")) {
+            assertContains(line, bench.text(GUEST));
+        }
+    }
+
+    @Test
+    void shouldNotOfferAFirstStepAfterWhichTheUndoIsStillRefused() throws IOException {
+        save("storage.cfg", NAS);
+        long edit = save(GUEST, "cores: 2~memory: 512");
+        save(GUEST, "cores: 2~memory: 1024~" + DISK);
+        save(GUEST, "cores: 4~memory: 1024~" + DISK);
+
+        assertFalse(bench.refusal(edit).contains("jpmxcfs undo"), bench.refusal(edit));
+    }
+
+    @Test
+    void shouldNotOfferToDetachAnotherDiskThanThatOfTheChange() throws IOException {
+        save("storage.cfg", NAS);
+        long added = save(GUEST, "cores: 2~" + DISK);
+        save(GUEST, "cores: 4~" + DISK + "~scsi1: nas:103/vm-103-disk-1.raw");
+
+        assertTrue(refusal(added).offer().isEmpty());
+    }
+
+    @Test
+    void shouldBlameTheCreationOfAnObjectThatExistsAgain() throws IOException {
+        save(USERS, BEN + "group:dev::old:");
+        long removed = save(USERS, BEN);
+        long created = save(USERS, BEN + "group:dev:::");
+        long joined = save(USERS, BEN + "group:dev:ben@pve::");
+
+        assertContains("in change " + bench.label(created), bench.refusal(removed));
+        cascade(removed, joined, created);
+    }
+
+    @Test
     void shouldNotOfferToRemoveAGuestForTheSakeOfAStorage() throws IOException {
         save("storage.cfg", "");
         long created = save("storage.cfg", NAS);

@@ -79,7 +79,7 @@ class GuestUndoTest {
 
         assertContains("vm 103 is locked (backup)", bench.refusal(bad));
         RestorationPlan refused = bench.restoration(ON_A, locked, false);
-        assertContains("'qm unlock 103'", refused.carryOut(refused.actions().get(0)).orElse(""));
+        assertContains("vm 103 is locked", refused.carryOut(refused.actions().get(0)).orElse(""));
         bench.save(ON_A, "cores: 4\n");
         restore(bench.restoration(ON_A, locked, false));
         assertEquals("cores: 2\n", bench.text(ON_A));

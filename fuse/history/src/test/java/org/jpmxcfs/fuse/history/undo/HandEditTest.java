@@ -343,6 +343,18 @@ class HandEditTest {
     }
 
     @Test
+    void shouldRestoreARescuedGuestOnItsNewNode() throws IOException {
+        answer(STOPPED);
+        bench.byHand(files -> files.move(VM, ON_B));
+        bench.edit(ON_B, "onboot: 1\n" + ORIGINAL);
+
+        assertEquals(List.of(), restore());
+
+        assertEquals(ORIGINAL, bench.text(ON_B));
+        assertEquals("(missing)", bench.text(VM));
+    }
+
+    @Test
     void shouldNotMoveTheFileOfAGuestThatRunsOnItsNewNode() throws IOException {
         long moved = bench.byHand(files -> files.move(VM, ON_B));
 

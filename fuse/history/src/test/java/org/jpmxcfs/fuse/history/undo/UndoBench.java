@@ -174,7 +174,7 @@ final class UndoBench implements AutoCloseable {
 
     private <T> T ask(UndoOptions options, Planning<T> planning) throws IOException {
         api.ifPresent(ProxmoxApi::forget);
-        RestorationTarget target = new RestorationTarget(node.filesBy(root()), api, release);
+        RestorationTarget target = new RestorationTarget(node.filesBy(root()), api, release, false);
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
             return planning.with(
@@ -250,7 +250,7 @@ final class UndoBench implements AutoCloseable {
     RestorationPlan restoration(String path, long index, boolean isExact) throws IOException {
         try (HistoryView view = view();
                 OpenPast past = OpenPast.of(node.data())) {
-            RestorationTarget target = new RestorationTarget(files(), api, release);
+            RestorationTarget target = new RestorationTarget(files(), api, release, false);
             return RestorationPlan.of(
                     past,
                     path,

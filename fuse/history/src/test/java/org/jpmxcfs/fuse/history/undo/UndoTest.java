@@ -265,7 +265,7 @@ class UndoTest {
     void shouldNotMoveAFileBackOverANewOneNorWhenItIsGone() throws IOException {
         long move = bench.task("anna@pve", "mv", files -> files.move(FILE, "other"));
         bench.save(FILE, "new\n");
-        assertContains(FILE + " exists again; 'jpmxcfs restore " + FILE, bench.refusal(move));
+        assertContains(FILE + " exists again; 'jpmxcfs show " + FILE, bench.refusal(move));
 
         bench.task("anna@pve", "rm", files -> files.delete(FILE));
         long deletion = bench.task("ben@pve", "rm", files -> files.delete("other"));
@@ -316,6 +316,25 @@ class UndoTest {
 
         assertContains("it changed the members of the cluster", bench.refusal(joined));
         assertEquals(List.of("file corosync.conf: changes"), bench.preview(option));
+    }
+
+    @Test
+    void shouldAdviseToNameCorosyncConfOnlyIfItsMembersStay() throws IOException {
+        String path = "corosync.conf";
+        String conf = "totem {\n  cluster_name: c\n}\nnodelist {\n%s}\n";
+        String node =
+                "  node {\n    name: n%1$d\n    nodeid: %1$d\n    ring0_addr: 10.0.0.%2$d\n  }\n";
+        String one = conf.formatted(node.formatted(1, 1));
+        String bare = "it changed the members of the cluster";
+        String named = " corosync.conf' undoes it all the same";
+
+        assertTrue(bench.refusal(bench.save(path, one)).endsWith(bare));
+        bench.save(path, "");
+        assertTrue(bench.refusal(bench.save(path, one)).endsWith(bare));
+        bench.save("copy", conf.formatted(node.formatted(1, 9)));
+        assertContains(named, bench.refusal(bench.byHand(files -> files.move("copy", path))));
+        String two = conf.formatted(node.formatted(1, 9) + node.formatted(2, 2));
+        assertTrue(bench.refusal(bench.save(path, two)).endsWith(bare));
     }
 
     @Test

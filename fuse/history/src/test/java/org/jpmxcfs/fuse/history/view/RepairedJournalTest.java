@@ -137,7 +137,8 @@ class RepairedJournalTest {
             present.files().makeDirectoriesAbove(WEB);
             present.files().replace(WEB, Names.toBytes(story.files().get(WEB)));
             RestorationTarget target =
-                    new RestorationTarget(present.files(), Optional.empty(), Optional.empty());
+                    new RestorationTarget(
+                            present.files(), Optional.empty(), Optional.empty(), false);
             UndoPlanner undo =
                     new UndoPlanner(
                             view, past, target, ProgressListener.NONE, new UndoOptions(false));

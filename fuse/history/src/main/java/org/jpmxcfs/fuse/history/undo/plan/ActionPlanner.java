@@ -49,8 +49,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  * directories, are written. Files that were created since then are kept, or deleted first if the
  * restoration is exact.
  *
- * <p>A guest gets its past settings on the node to which Proxmox has moved it; see {@link
- * GuestReversal}.
+ * <p>A guest gets its past settings on the node where it is now; see {@link GuestReversal}.
  */
 final class ActionPlanner {
     /** A past trial that came back would undo what was confirmed since then. */
@@ -370,8 +369,10 @@ final class ActionPlanner {
                             VolumeFacts.of(target.destroyedVolumes(guest), dispensable),
                             origins);
             notes.addAll(reversal.notes());
+            // A move to a member may have rescued the guest from a failed node.
             boolean movesBack =
                     !guest.equals(past)
+                            && !target.mayBeMember(guest.node())
                             && target.mayMoveBack(guest, origins.ofLocation())
                             && !target.lacksNode(past.node());
             if (present.isPresent()

@@ -17,7 +17,6 @@ import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Kind;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Rejection;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan.Step;
 import org.jpmxcfs.fuse.history.undo.reversal.ApiUpdate;
-import org.jpmxcfs.fuse.history.undo.reversal.GuestUpdate;
 import org.jpmxcfs.fuse.history.undo.reversal.Versions;
 import org.jpmxcfs.fuse.proxmox.ProxmoxApi;
 import org.jpmxcfs.fuse.proxmox.ProxmoxRequest;
@@ -233,7 +232,7 @@ final class PlanWriter {
                         List.of(request),
                         "pvesh would garble a value that is not ASCII on the way to "
                                 + guest.node(),
-                        "run the command on that node, or give --without-api");
+                        "run the command on that node");
             }
         }
     }
@@ -263,18 +262,17 @@ final class PlanWriter {
                 && files.kind(SDN_LOCK) == SharedFiles.Kind.FILE) {
             throw new RefusedException(
                     "SDN is locked by a program that is changing it",
-                    "wait for it, or run 'pvesh delete /cluster/sdn/lock --force 1'");
+                    "try again when it has released the lock");
         }
     }
 
     /** A guest may have been started while the question waited; its file does not show that. */
     private void requireStillStopped(Action action) throws IOException {
         GuestPath guest = GuestPath.parse(action.presentPath());
-        boolean changesSlot = action.guestUpdate().filter(GuestUpdate::changesSlot).isPresent();
         if (guest != null
                 && (action.kind() == Kind.DELETE
                         || action.kind().displacesGuest()
-                        || changesSlot)) {
+                        || action.changesSlot())) {
             target.api().ifPresent(ProxmoxApi::forget);
             if (action.kind() != Kind.MOVE || target.mayRun(guest)) {
                 target.requireStopped(guest);
@@ -346,7 +344,7 @@ final class PlanWriter {
                             List.of(request),
                             refused.getMessage(),
                             cleanUp(action, update)
-                                    ? "--without-api writes its file directly"
+                                    ? remedyFor(refused.getMessage())
                                     : "a part may be pending: " + whereToLook(action));
                 }
                 return;
@@ -370,6 +368,14 @@ final class PlanWriter {
                             .formatted(String.join(", ", missed)),
                     whereToLook(action));
         }
+    }
+
+    /** Never a direct write: the file would then contradict what a running guest has. */
+    private static String remedyFor(String rejection) {
+        if (rejection.contains("hotplug problem")) {
+            return "stop the guest, then try again";
+        }
+        return rejection.contains("checksum mismatch") ? "try again" : "";
     }
 
     private RefusedException rejected(

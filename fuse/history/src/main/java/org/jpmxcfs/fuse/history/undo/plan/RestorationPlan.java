@@ -41,6 +41,7 @@ import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
+import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 
 /**
  * The actions that give files an earlier or prepared content. The plan can be shown before it is
@@ -130,6 +131,11 @@ public final class RestorationPlan {
             return GuestUpdate.of(guest, present, wanted());
         }
 
+        /** Whether a volume goes to another slot, for which its guest must be stopped. */
+        public boolean changesSlot() {
+            return guestUpdate().filter(GuestUpdate::changesSlot).isPresent();
+        }
+
         /** The content afterwards; empty if there is no file then. */
         public Optional<byte[]> wanted() {
             return Optional.ofNullable(content);
@@ -169,16 +175,21 @@ public final class RestorationPlan {
 
     /** Says which guests do not get their settings through the API, although there is one. */
     private Optional<String> wayOfGuests() {
+        String way =
+                target.bypassesApi()
+                        ? "; a running guest does not get the change, and keeps using its disks and devices"
+                        : "";
         List<Action> ofGuests =
                 actions.stream()
-                        .filter(it -> target.api().isPresent() && it.kind == Kind.REPLACE)
+                        .filter(it -> target.api().isPresent() || target.bypassesApi())
+                        .filter(it -> it.kind == Kind.REPLACE)
                         .filter(it -> it.refusal.isEmpty() && GuestPath.parse(it.path) != null)
                         .toList();
         return StepOrder.of(ofGuests, direct, target).stream()
                 .filter(step -> step.update.isEmpty())
                 .map(step -> ObjectFile.keyOf(GuestPath.parse(step.action.path)).toString())
                 .reduce((one, other) -> one + ", " + other)
-                .map(guests -> guests + ": written as a file, without Proxmox's API");
+                .map(guests -> guests + ": written as a file, without Proxmox's API" + way);
     }
 
     /** Plans to restore a path as of a moment. If exact, files that were created since then go. */
@@ -393,7 +404,24 @@ public final class RestorationPlan {
         return !members(present).isEmpty() && !members(present).equals(members(other));
     }
 
-    static List<ConfiguredCluster.Node> members(Optional<byte[]> conf) {
+    /**
+     * Whether corosync.conf names the same nodes afterwards, and is neither removed nor emptied.
+     */
+    public boolean keepsMembers() {
+        return actions.stream()
+                .filter(it -> it.path.equals(CorosyncConf.PATH))
+                .allMatch(
+                        it ->
+                                !members(it.wanted()).isEmpty()
+                                        && memberNames(it.wanted())
+                                                .equals(memberNames(it.present)));
+    }
+
+    static List<String> memberNames(Optional<byte[]> conf) {
+        return members(conf).stream().map(ConfiguredCluster.Node::name).sorted().toList();
+    }
+
+    private static List<ConfiguredCluster.Node> members(Optional<byte[]> conf) {
         return conf.map(Conf::of)
                 .flatMap(Conf::parsed)
                 .map(ConfiguredCluster::nodes)

@@ -21,12 +21,16 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
  *
  * @param api Proxmox's API, through which guests are changed; empty to write their files directly
  * @param release the Proxmox VE that reads the tree; empty if there is none
+ * @param bypassesApi whether there is an API, and the user has chosen not to use it
  */
 public record RestorationTarget(
-        SharedFiles files, Optional<ProxmoxApi> api, Optional<ProxmoxRelease> release) {
+        SharedFiles files,
+        Optional<ProxmoxApi> api,
+        Optional<ProxmoxRelease> release,
+        boolean bypassesApi) {
     /** A tree on this machine. */
     public RestorationTarget(SharedFiles files, Optional<ProxmoxApi> api) {
-        this(files, api, ProxmoxRelease.installed());
+        this(files, api, ProxmoxRelease.installed(), false);
     }
 
     /** A tree without Proxmox's tools. */
@@ -56,13 +60,16 @@ public record RestorationTarget(
         return api.filter(it -> it.lacksNode(node)).isPresent();
     }
 
+    /** Whether a directory below {@code nodes} may be that of a member of the cluster. */
+    boolean mayBeMember(String node) throws IOException {
+        return api.isPresent()
+                ? !lacksNode(node)
+                : RestorationPlan.memberNames(files.readIfFile(CorosyncConf.PATH)).contains(node);
+    }
+
     /** Whether a guest may run on the node of its file. A directory that is no node runs none. */
     boolean mayRun(GuestPath guest) throws IOException {
-        if (api.isEmpty()) {
-            return RestorationPlan.members(files.readIfFile(CorosyncConf.PATH)).stream()
-                    .anyMatch(member -> member.name().equals(guest.node()));
-        }
-        return !lacksNode(guest.node()) && api.get().isRunning(guest).orElse(true);
+        return mayBeMember(guest.node()) && api.flatMap(it -> it.isRunning(guest)).orElse(true);
     }
 
     /**
@@ -81,8 +88,7 @@ public record RestorationTarget(
         if (lock.isPresent()) {
             throw new RefusedException(
                     "%s is locked (%s)".formatted(ObjectFile.keyOf(guest), lock.get()),
-                    "wait for its task to end; after a failed task, run '%s unlock %d' on %s"
-                            .formatted(guest.type().command(), guest.id(), guest.node()));
+                    "try again when its task has ended");
         }
     }
 
@@ -96,12 +102,11 @@ public record RestorationTarget(
             throw new RefusedException(
                     "%s may be running: %s does not answer"
                             .formatted(ObjectFile.keyOf(guest), guest.node()),
-                    "if the node is off, give --without-api");
+                    "");
         } else if (isRunning.get()) {
             throw new RefusedException(
-                    ObjectFile.keyOf(guest) + " is running",
-                    "stop it with '%s shutdown %d' on %s"
-                            .formatted(guest.type().command(), guest.id(), guest.node()));
+                    "%s is running on %s".formatted(ObjectFile.keyOf(guest), guest.node()),
+                    "only a stopped guest can be removed or moved, or get a disk in another slot");
         }
     }
 }

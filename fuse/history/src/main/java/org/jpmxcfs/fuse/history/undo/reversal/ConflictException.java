@@ -20,11 +20,21 @@ public final class ConflictException extends Exception {
         this(object + " " + what, Optional.of(object), Optional.empty());
     }
 
+    /** A conflict with the later changes of one setting. */
+    ConflictException(ObjectKey object, String setting, String what) {
+        this(object + " " + what, Optional.of(object), Optional.of(setting));
+    }
+
     private ConflictException(
             String message, Optional<ObjectKey> object, Optional<String> setting) {
         super(message);
         this.object = object;
         this.setting = setting;
+    }
+
+    /** A conflict with a later creation or removal only: no edit has a setting without a name. */
+    static ConflictException ofExistence(ObjectKey object, String what) {
+        return new ConflictException(object, "", what);
     }
 
     static ConflictException ofSetting(ObjectKey object, String setting) {

@@ -109,7 +109,7 @@ public final class FileReversal {
                 }
                 case REMOVED -> {
                     if (now.isPresent()) {
-                        throw new ConflictException(key, "exists again");
+                        throw ConflictException.ofExistence(key, "exists again");
                     }
                     yield present.spelledLike(before).with(before.find(key).orElseThrow());
                 }
@@ -125,7 +125,7 @@ public final class FileReversal {
         ObjectKey key = change.key();
         Optional<ConfigObject> now = present.find(key);
         if (now.isEmpty() && !key.isImplicit()) {
-            throw new ConflictException(key, "no longer exists");
+            throw ConflictException.ofExistence(key, "no longer exists");
         }
         ObjectFile result = present;
         for (SettingChange setting : change.settings()) {

@@ -393,15 +393,19 @@ final class GuestDisks {
                                     Math.max(
                                             count(present, source.get()),
                                             count(before, source.get())))) {
-                throw new ConflictException(key, "has attached " + source.get() + " elsewhere");
+                String other = slotsOf(present, source.get()).findFirst().orElse(slot);
+                throw new ConflictException(
+                        key, other, "has attached " + source.get() + " elsewhere");
             }
         }
     }
 
     private static long count(GuestSettings settings, String source) {
-        return Stream.concat(slotsOf(settings.all(), source), slotsOf(settings.active(), source))
-                .distinct()
-                .count();
+        return slotsOf(settings, source).distinct().count();
+    }
+
+    private static Stream<String> slotsOf(GuestSettings settings, String source) {
+        return Stream.concat(slotsOf(settings.all(), source), slotsOf(settings.active(), source));
     }
 
     private static Stream<String> slotsOf(Map<String, String> settings, String source) {

@@ -166,7 +166,7 @@ public final class GuestReversal {
             throws ConflictException, RefusedException {
         if (content.isPresent()) {
             if (present.isEmpty() || !before.changesTo(present.get()).isEmpty()) {
-                throw new ConflictException(key, "exists again");
+                throw ConflictException.ofExistence(key, "exists again");
             }
             return content;
         }
@@ -405,7 +405,7 @@ public final class GuestReversal {
         } else if (change.effect() == ObjectChange.Effect.REMOVED
                 && origins.isUnknown(change.key())) {
             String doubt =
-                    "%s: the snapshot %s does not come back, as it is unknown whether Proxmox has deleted it; if not, undo that change with --force"
+                    "%s: the snapshot %s does not come back, as it is unknown whether Proxmox has deleted it"
                             .formatted(key, name);
             notes.add(doubt);
             findings.add(doubt);

@@ -90,9 +90,41 @@ class PlanWriterTest {
     void shouldWriteNoOtherFileIfProxmoxRefuses() throws IOException {
         String trouble = write("cores: 4\n", "cores: 2\n", "cores: 4\n", 2).orElseThrow();
 
-        assertEquals(
-                "vm 103: Proxmox refuses: no way; --without-api writes its file directly", trouble);
+        assertEquals("vm 103: Proxmox refuses: no way", trouble);
         assertFalse(Files.exists(directory.resolve("tree/datacenter.cfg")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "virtio1: hotplug problem - still busy | stop the guest, then try again",
+                "checksum mismatch | try again"
+            })
+    void shouldAdviseNoDirectWriteAfterARejection(String reason, String remedy) throws IOException {
+        plan = detaching(targetWith("echo '" + reason + "'; exit 2"));
+
+        assertEquals(
+                Optional.of("vm 103: Proxmox refuses: " + reason + "; " + remedy),
+                plan.carryOut(plan.actions(), done -> {}));
+    }
+
+    @Test
+    void shouldWarnOfARunningGuestOnlyIfTheApiIsBypassed() throws IOException {
+        MountedFiles files = new MountedFiles(directory.resolve("tree"));
+
+        plan = detaching(new RestorationTarget(files, Optional.empty(), Optional.empty(), true));
+
+        assertTrue(plan.notes().toString().contains("a running guest does not get the change"));
+        assertEquals(List.of(), detaching(RestorationTarget.of(files)).notes());
+    }
+
+    private RestorationPlan detaching(RestorationTarget target) throws IOException {
+        Files.writeString(guest, "virtio1: " + DISK + "\n");
+        return RestorationPlan.of(
+                new TreeMap<>(Map.of(GUEST, Names.toBytes("unused0: " + DISK + "\n"))),
+                target,
+                false);
     }
 
     @Test

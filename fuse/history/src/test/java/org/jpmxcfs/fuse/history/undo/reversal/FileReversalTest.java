@@ -97,7 +97,7 @@ class FileReversalTest {
 
         assertEquals(message, conflict.getMessage());
         assertEquals("storage a", conflict.object().orElseThrow().toString());
-        assertEquals(message.contains(" of "), conflict.setting().isPresent());
+        assertEquals(message.contains(" of "), !conflict.setting().orElse("").isEmpty());
     }
 
     @Test
