@@ -60,7 +60,7 @@ public record RestorationTarget(
         return api.filter(it -> it.lacksNode(node)).isPresent();
     }
 
-    /** Whether a directory below {@code nodes} may be that of a member of the cluster. */
+    /** Whether the name of a node's directory may be that of a member of the cluster. */
     boolean mayBeMember(String node) throws IOException {
         return api.isPresent()
                 ? !lacksNode(node)
