@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,17 +62,28 @@ public final class RrdArchive implements AutoCloseable {
     private final Path directory;
     private final RrdcachedClient daemon;
     private final Clock clock;
+    private final BooleanSupplier isRelease8;
     private final ExecutorService thread = DaemonThreads.pool("rrd", 1, QUEUE_CAPACITY);
     private final RareWarnings warnings = new RareWarnings(LOG, System::nanoTime);
     private LibRrd library; // by the archive's thread; null until it is needed
     private long loadAtNanos = System.nanoTime(); // by the archive's thread
 
     /**
-     * Opens an archive.
+     * Opens an archive of Proxmox VE 9 or later.
      *
      * @param daemon socket of rrdcached, which need not run
      */
     public RrdArchive(Path directory, Path daemon, Clock clock) {
+        this(directory, daemon, clock, () -> false);
+    }
+
+    /**
+     * Opens an archive of any release.
+     *
+     * @param isRelease8 whether Proxmox VE 8 reads the archive; asked for each sample
+     */
+    public RrdArchive(Path directory, Path daemon, Clock clock, BooleanSupplier isRelease8) {
+        this.isRelease8 = isRelease8;
         this.directory = directory.toAbsolutePath();
         this.daemon = new RrdcachedClient(daemon);
         this.clock = clock;
@@ -100,6 +112,9 @@ public final class RrdArchive implements AutoCloseable {
 
     private void archive(String name, String columns) {
         Optional<RrdKey> key = RrdKey.of(name);
+        if (isRelease8.getAsBoolean()) {
+            key = key.map(newer -> new RrdKey(newer.schema().ofRelease8(), newer.name()));
+        }
         Optional<String> values = key.flatMap(k -> k.schema().archived(columns));
         if (values.isEmpty()) {
             String what = key.isEmpty() ? "unknown key " : "malformed sample of ";

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The data sources of a file of the archive. Newer versions of Proxmox VE only add columns at the
@@ -23,7 +22,10 @@ public enum RrdSchema {
             "maxcpu cpu maxmem mem maxdisk disk netin+ netout+ diskread+ diskwrite+ memhost"
                     + " pressurecpusome pressurecpufull pressureiosome pressureiofull"
                     + " pressurememorysome pressurememoryfull"),
-    STORAGE("pve-storage-9.0", 0, "total used");
+    STORAGE("pve-storage-9.0", 0, "total used"),
+    NODE_8("pve2-node", NODE, 12),
+    GUEST_8("pve2-vm", GUEST, 10),
+    STORAGE_8("pve2-storage", STORAGE, 2);
 
     public static final int STEP_SECONDS = 60;
 
@@ -34,17 +36,10 @@ public enum RrdSchema {
     /** Only the characters of numbers: the value becomes part of a command to rrdcached. */
     private static final Pattern VALUE = Pattern.compile("U|[0-9+.eE-]*");
 
-    private static final List<String> ARCHIVES =
-            Stream.of("AVERAGE", "MAX")
-                    .flatMap(
-                            kind ->
-                                    Stream.of("1:1440", "30:1440", "360:1440", "10080:570")
-                                            .map(rows -> "RRA:" + kind + ":0.5:" + rows))
-                    .toList();
-
     private final String directory;
     private final int liveColumns;
     private final List<String> sources;
+    private final List<String> archives; // STEPS:ROWS
 
     /**
      * @param liveColumns how many columns in front are shown but not archived
@@ -54,6 +49,24 @@ public enum RrdSchema {
         this.directory = directory;
         this.liveColumns = liveColumns;
         this.sources = List.of(sources.split(" "));
+        this.archives = List.of("1:1440", "30:1440", "360:1440", "10080:570");
+    }
+
+    /** A schema of Proxmox VE 8, which has the first data sources of its successor. */
+    RrdSchema(String directory, RrdSchema successor, int sourceCount) {
+        this.directory = directory;
+        this.liveColumns = successor.liveColumns;
+        this.sources = successor.sources.subList(0, sourceCount);
+        this.archives = List.of("1:70", "30:70", "180:70", "720:70", "10080:70");
+    }
+
+    /** The schema in which Proxmox VE 8 expects the same samples. */
+    RrdSchema ofRelease8() {
+        return switch (this) {
+            case NODE, NODE_8 -> NODE_8;
+            case GUEST, GUEST_8 -> GUEST_8;
+            case STORAGE, STORAGE_8 -> STORAGE_8;
+        };
     }
 
     String directory() {
@@ -68,7 +81,9 @@ public enum RrdSchema {
             String name = counter ? source.substring(0, source.length() - 1) : source;
             definition.add("DS:" + name + (counter ? ":DERIVE" : ":GAUGE") + ":120:0:U");
         }
-        definition.addAll(ARCHIVES);
+        for (String kind : List.of("AVERAGE", "MAX")) {
+            archives.forEach(rows -> definition.add("RRA:" + kind + ":0.5:" + rows));
+        }
         return definition;
     }
 

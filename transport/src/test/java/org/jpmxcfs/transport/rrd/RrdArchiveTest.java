@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -49,6 +50,31 @@ class RrdArchiveTest {
         writeSamples();
         // then
         assertReadable();
+    }
+
+    @Test
+    void shouldWriteTheFilesOfProxmox8UntilItIsUpgraded() throws Exception {
+        // given
+        Iterator<Boolean> isRelease8 = List.of(true, true, true, false).iterator();
+        String values = now + ":1:2:3:4:5:6:7:8:9:10:11:12:13";
+        // when
+        try (RrdArchive archive =
+                new RrdArchive(directory, directory.resolve("s"), atMidday(), isRelease8::next)) {
+            archive.sampled("pve-node-9.0/n1", "1:x:" + values);
+            archive.sampled("pve2.3-vm/100", "1:name:running:0:" + values);
+            sample(archive, now - 1);
+            sample(archive, now);
+            awaitLastUpdate(now);
+        }
+        // then
+        String node = rrdtool("info", "pve2-node/n1");
+        assertTrue(node.contains("ds[netout].last_ds = \"12\""), node);
+        assertFalse(node.contains("memavailable"), node);
+        assertTrue(node.contains("rra[9].rows = 70"), node);
+        String guest = rrdtool("info", "pve2-vm/100");
+        assertTrue(guest.contains("ds[diskwrite].last_ds = \"10\""), guest);
+        assertFalse(guest.contains("memhost"), guest);
+        assertEquals(now - 1, lastUpdate("pve2-storage/n1/local"));
     }
 
     @Test
