@@ -31,7 +31,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
         SINGLE,
         /** In the cluster that Corosync carries. */
         COROSYNC,
-        /** Read-only, without a connection to Corosync, which carries another cluster. */
+        /** Read-only, without a connection to Corosync, which serves another cluster or daemon. */
         DETACHED,
         /** In a cluster of this program's own. */
         MEMBER,
@@ -59,6 +59,7 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
 
     private static StartDecision ofFiles(StartFacts found) {
         return found.stored().database() == DatabaseVerdict.MISSING
+                        && !found.host().equals(Conf.WITHHELD)
                 ? ofMissing(found)
                 : ofTree(found, stored(found));
     }
@@ -95,6 +96,9 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
         if (!own.text().isPresent()) {
             return ofTreeWithoutCluster(found, tree);
         }
+        if (host.equals(Conf.WITHHELD)) {
+            return serve(tree, Mode.DETACHED, found, own.clusterName(), "");
+        }
         if (!host.isOfClusterOf(own, found.nodeName())) {
             return serve(
                     tree,
@@ -128,12 +132,11 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
     private static StartDecision ofMember(StartFacts found, String cluster) {
         Conf host = found.host();
         DatabaseVerdict database = found.stored().database();
-        boolean isMoved =
-                database == DatabaseVerdict.MISSING
-                        && host.parsed().isPresent()
+        boolean isOfOtherCluster =
+                host.parsed().isPresent()
                         && !host.clusterName().equals(cluster)
                         && !host.isOfClusterOf(found.tree(), found.nodeName());
-        if (isMoved) {
+        if (isOfOtherCluster && database == DatabaseVerdict.MISSING) {
             return refused(
                     "config.db is missing and corosync.conf of this machine names cluster %s, but this node is a member of cluster %s: leave that with 'jpmxcfs cluster leave --to-local', or put config.db back"
                             .formatted(host.clusterName(), cluster));
@@ -142,7 +145,12 @@ public record StartDecision(Tree tree, Mode mode, String summary, List<String> w
         if (tree == Tree.CHANGED_DATABASE || tree == Tree.JOURNAL) {
             tree = found.stored().journal() == Journal.WHOLE ? Tree.JOURNAL : Tree.OF_CLUSTER;
         }
-        return serve(tree, Mode.MEMBER, found, cluster, "");
+        String warning =
+                isOfOtherCluster
+                        ? "corosync.conf of this machine belongs to cluster %s: that of cluster %s replaces it, and a dated copy stays beside it"
+                                .formatted(host.clusterName(), cluster)
+                        : "";
+        return serve(tree, Mode.MEMBER, found, cluster, warning);
     }
 
     // --- in common ------------------------------------------------------------------------------

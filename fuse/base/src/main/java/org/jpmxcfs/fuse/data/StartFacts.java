@@ -57,6 +57,10 @@ public record StartFacts(
         public static final Conf UNREAD =
                 new Conf(Optional.of(""), Optional.empty(), "not read yet");
 
+        /** The machine's file for a daemon that must use neither the file nor Corosync. */
+        public static final Conf WITHHELD =
+                new Conf(Optional.empty(), Optional.empty(), "left to the machine's own daemon");
+
         public static Conf of(byte[] content) {
             Optional<String> text = Optional.of(Names.ofBytes(content));
             try {

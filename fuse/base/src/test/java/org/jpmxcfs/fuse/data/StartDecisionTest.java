@@ -54,6 +54,10 @@ class StartDecisionTest {
         "9, USABLE, WHOLE, ?, a/2/n1+n2, AUTO, DATABASE, COROSYNC, cluster",
         "10, USABLE, WHOLE, a/2/n1+n2, a/3/n1+n2, AUTO, DATABASE, COROSYNC, is newer",
         "11, USABLE, WHOLE, a/2/n1+n2, b/1/n1+n3, AUTO, DATABASE, DETACHED, delete config.db to join b",
+        "12, USABLE, WHOLE, a/2/n1+n2, withheld, AUTO, DATABASE, DETACHED, joins no cluster",
+        "12, MISSING, WHOLE, a/2/n1+n2, withheld, AUTO, JOURNAL, DETACHED, joins no cluster",
+        "12, MISSING, MISSING, -, withheld, AUTO, EMPTY, SINGLE, alone",
+        "12, MISSING, DAMAGED, -, withheld, AUTO, DATABASE, REFUSED, backup",
         "13, CHANGED, WHOLE, -, -, AUTO, CHANGED_DATABASE, SINGLE, as it is",
         "13, CHANGED, WHOLE, a/2/n1+n2, a/2/n1+n2, AUTO, CHANGED_DATABASE, COROSYNC, as it is",
         "14, DAMAGED, WHOLE, a/2/n1+n2, a/2/n1+n2, AUTO, JOURNAL, COROSYNC, from the journal",
@@ -87,7 +91,8 @@ class StartDecisionTest {
     @ParameterizedTest(name = "row {0}: {1} tree {2} host {3} {4}")
     @CsvSource({
         "20, USABLE, own/2/n1+n2, own/2/n1+n2, AUTO, DATABASE, MEMBER, cluster own",
-        "20, USABLE, own/2/n1+n2, b/2/n1+n3, NETTY, DATABASE, MEMBER, cluster own",
+        "20, USABLE, own/2/n1+n2, b/2/n1+n3, NETTY, DATABASE, MEMBER, a dated copy",
+        "20, MISSING, own/2/n1+n2, withheld, AUTO, JOURNAL, MEMBER, cluster own",
         "20, CHANGED, own/2/n1+n2, -, AUTO, JOURNAL, MEMBER, cluster own",
         "20, DAMAGED, own/2/n1+n2, -, AUTO, JOURNAL, MEMBER, cluster own",
         "20, MISSING, own/2/n1+n2, own/2/n1+n2, AUTO, JOURNAL, MEMBER, cluster own",
@@ -165,9 +170,11 @@ class StartDecisionTest {
     }
 
     private static Conf conf(String file) {
-        return file.equals("-")
-                ? Conf.NONE
-                : Conf.of(text(file).getBytes(StandardCharsets.US_ASCII));
+        return switch (file) {
+            case "-" -> Conf.NONE;
+            case "withheld" -> Conf.WITHHELD;
+            default -> Conf.of(text(file).getBytes(StandardCharsets.US_ASCII));
+        };
     }
 
     private static String text(String file) {

@@ -56,7 +56,6 @@ public record NodeConfig(
     /**
      * Services besides the mount.
      *
-     * @param ipcService name of the IPC service; empty for none
      * @param metrics address of the metrics; empty for none
      * @param web settings of the page; empty for none
      * @param baseline directory with the intended configuration, to compare the tree with; empty
@@ -65,7 +64,6 @@ public record NodeConfig(
      * @param dailyMail the time of the daily mail to root; empty for none
      */
     public record Services(
-            Optional<String> ipcService,
             Optional<InetSocketAddress> metrics,
             Optional<InetSocketAddress> web,
             Optional<Path> baseline,
@@ -75,9 +73,6 @@ public record NodeConfig(
         boolean isMeasured() {
             return metrics.isPresent() || web.isPresent();
         }
-
-        /** IPC service that Proxmox's tools look for. */
-        public static final String DEFAULT_IPC_SERVICE = "pve2";
     }
 
     /**
@@ -85,12 +80,12 @@ public record NodeConfig(
      *
      * @param runDir directory of the PID file and the restart flag
      * @param bootIdFile identifies the machine's boot, see {@link BootId}
-     * @param hostConfig copy of the cluster's corosync.conf
+     * @param access what the daemon may use of pmxcfs's resources
      */
-    public record Machine(Path runDir, Path bootIdFile, Path hostConfig) {
-        /** The standard paths. */
+    public record Machine(Path runDir, Path bootIdFile, MachineAccess access) {
+        /** The standard paths, and none of pmxcfs's resources. */
         public static final Machine USUAL =
-                new Machine(Path.of("/run"), BootId.FILE, Path.of("/etc/corosync/corosync.conf"));
+                new Machine(Path.of("/run"), BootId.FILE, MachineAccess.NONE);
 
         /**
          * Directory of what outlasts a run of the machine and must not be in the data directory. A

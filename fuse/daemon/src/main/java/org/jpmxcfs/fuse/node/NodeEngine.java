@@ -341,7 +341,7 @@ final class NodeEngine extends NodePart
                     config.place(),
                     new ReportStore.OfPmxcfs());
         }
-        Path hostConfig = config.machine().hostConfig();
+        Optional<Path> hostConfig = config.machine().access().corosyncConf();
         return switch (next) {
             case MEMBER ->
                     new ClusterMember(
@@ -359,8 +359,8 @@ final class NodeEngine extends NodePart
                             storage.journal(),
                             storage.materializer(),
                             config.storage().durability(),
-                            hostConfig,
-                            next == Mode.COROSYNC);
+                            hostConfig.orElse(Path.of(MachineAccess.COROSYNC_CONF)),
+                            detachment(next, hostConfig));
             default ->
                     new SingleNode(
                             config.nodeName(),
@@ -368,6 +368,19 @@ final class NodeEngine extends NodePart
                             new TreeState(storage.materializer()),
                             config.storage().durability());
         };
+    }
+
+    /** Why a node of a Corosync cluster takes no part in it; empty if it does. */
+    private static Optional<String> detachment(Mode mode, Optional<Path> hostConfig) {
+        if (hostConfig.isEmpty()) {
+            return Optional.of(
+                    "the tree belongs to a Corosync cluster, and only the machine's own daemon uses Corosync: mount a copy with --local, or take part in the cluster with --engine=corosync");
+        }
+        return mode == Mode.DETACHED
+                ? Optional.of(
+                        "the tree belongs to another cluster than %s: delete the wrong one of config.db and that file, and start again"
+                                .formatted(hostConfig.get()))
+                : Optional.empty();
     }
 
     private StoredMember renewed(StoredMember stored) throws IOException {
@@ -426,6 +439,11 @@ final class NodeEngine extends NodePart
     @Override
     public Engine engine() {
         return mode == Mode.MEMBER ? Engine.NETTY : Engine.COROSYNC;
+    }
+
+    @Override
+    public boolean mayUseCorosync() {
+        return config.machine().access().corosyncConf().isPresent();
     }
 
     @Override

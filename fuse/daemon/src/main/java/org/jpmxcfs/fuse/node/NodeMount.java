@@ -51,7 +51,8 @@ final class NodeMount implements AutoCloseable {
         this.data = config.data();
         this.notices = notices;
         this.gid = groupId(settings.group());
-        this.runFiles = new RunFiles(settings.point(), config.machine().runDir());
+        this.runFiles =
+                new RunFiles(config.machine().access().isOwn(), config.machine().runDir(), gid);
         runFiles.awaitPredecessor(() -> DataDirLock.isTaken(data));
         handover = new Handover(config.machine().runDir());
         isLeftBehind =
@@ -81,6 +82,7 @@ final class NodeMount implements AutoCloseable {
     /** Claims the mount point for the node that has locked the data directory. */
     void claim(DataDirLock lock) throws IOException {
         lock.recordMountPoint(settings.point());
+        runFiles.starting();
         if (!isLeftBehind) {
             emptyPoint();
         }

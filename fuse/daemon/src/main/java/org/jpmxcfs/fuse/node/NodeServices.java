@@ -238,12 +238,15 @@ final class NodeServices extends NodePart {
     /** Serves the tree to Proxmox's tools, which wait for the mount before they connect. */
     private void serveFiles(NodeMount mount) throws IOException {
         VirtualFiles files = computedFiles();
-        ToolsServer server = started(new ToolsServer(engine.entries()));
+        MachineAccess access = config.machine().access();
+        ToolsServer server = started(new ToolsServer());
+        if (access.archivesSamples()) {
+            server.archive(engine.entries());
+        }
         tools = Optional.of(server);
         IpcView view =
                 new IpcView(storage::tree, engine::newestLogLines, files, engine.sequencer());
-        config.services()
-                .ipcService()
+        access.ipcService()
                 .ifPresent(
                         name ->
                                 server.serve(

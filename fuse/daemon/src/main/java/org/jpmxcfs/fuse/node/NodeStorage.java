@@ -137,7 +137,11 @@ final class NodeStorage extends NodePart {
                                 engineOption(),
                                 config.engine() == Engine.LOCAL
                                         ? Conf.NONE
-                                        : Conf.ofHost(config.machine().hostConfig()),
+                                        : config.machine()
+                                                .access()
+                                                .corosyncConf()
+                                                .map(Conf::ofHost)
+                                                .orElse(Conf.WITHHELD),
                                 member.map(known -> known.identity().clusterName()));
         Recovery.Opened stored =
                 recovery.open(

@@ -3,6 +3,9 @@ package org.jpmxcfs.fuse.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jpmxcfs.fuse.proxmox.settings.ProxmoxRelease;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.IpcService;
@@ -21,15 +24,24 @@ final class ToolsServer implements AutoCloseable {
     private static final Path RRD_DIRECTORY = Path.of("/var/lib/rrdcached/db");
     private static final Path RRDCACHED_SOCKET = Path.of("/var/run/rrdcached.sock");
 
-    private final RrdArchive archive;
+    private Optional<RrdArchive> archive = Optional.empty();
     private String name = ""; // of the IPC service; empty if there is to be none
     private IpcService service;
     private volatile QbServer server; // null while no clients are served
 
     /** Archives the samples of all nodes from now on. */
-    ToolsServer(StatusEntries entries) {
-        archive = new RrdArchive(RRD_DIRECTORY, RRDCACHED_SOCKET, Clock.systemDefaultZone());
-        entries.archiveTo(archive::sampled);
+    void archive(StatusEntries entries) {
+        // An upgrade to Proxmox VE 9 need not restart this daemon; there is no way back from 9.
+        BooleanSupplier isRelease8 = isRelease8() ? ToolsServer::isRelease8 : () -> false;
+        RrdArchive opened =
+                new RrdArchive(
+                        RRD_DIRECTORY, RRDCACHED_SOCKET, Clock.systemDefaultZone(), isRelease8);
+        archive = Optional.of(opened);
+        entries.archiveTo(opened::sampled);
+    }
+
+    private static boolean isRelease8() {
+        return ProxmoxRelease.installed().filter(release -> release.major() <= 8).isPresent();
     }
 
     /** Serves clients by IPC from now on, if this machine supports it. */
@@ -63,6 +75,6 @@ final class ToolsServer implements AutoCloseable {
     @Override
     public void close() {
         stopServing();
-        archive.close();
+        archive.ifPresent(RrdArchive::close);
     }
 }

@@ -8,21 +8,41 @@ import static org.junit.jupiter.api.Assertions.fail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RunFilesTest {
     @TempDir private Path runDir;
+    private int gid;
+
+    @BeforeEach
+    void findGroup() throws IOException {
+        gid = (int) Files.getAttribute(runDir, "unix:gid");
+    }
+
+    /** Earlier versions made the directory at a stop, open to all. */
+    @Test
+    void shouldCorrectTheModeOfADirectoryThatIsThere() throws IOException {
+        Path directory = Files.createDirectory(runDir.resolve("pve-cluster"));
+
+        started(true);
+
+        assertEquals(
+                PosixFilePermissions.fromString("rwxr-x---"),
+                Files.getPosixFilePermissions(directory));
+    }
 
     @Test
     void shouldMakeClientsWaitOnlyWhileTheDaemonRestarts() throws IOException {
         // given
         Path pidFile = runDir.resolve("pve-cluster.pid");
         Path flag = runDir.resolve("pve-cluster/cfs-restart-flag");
-        RunFiles files = new RunFiles(NodeConfig.Mount.POINT_OF_SYSTEM, runDir);
+        RunFiles files = started(true);
 
         // when, then
         files.ready();
@@ -46,7 +66,7 @@ class RunFilesTest {
     void shouldCreateAMissingDirectory() throws IOException {
         Files.delete(runDir);
 
-        new RunFiles(NodeConfig.Mount.POINT_OF_SYSTEM, runDir).ready();
+        started(true).ready();
 
         assertTrue(Files.exists(runDir.resolve("pve-cluster.pid")));
     }
@@ -56,7 +76,7 @@ class RunFilesTest {
     void shouldGoOnIfNothingCanBeWritten() throws IOException {
         Files.delete(runDir);
         Files.createFile(runDir);
-        RunFiles files = new RunFiles(NodeConfig.Mount.POINT_OF_SYSTEM, runDir);
+        RunFiles files = started(true);
 
         files.ready();
         files.stopping();
@@ -68,7 +88,7 @@ class RunFilesTest {
     @Test
     void shouldWaitForADaemonThatStops() {
         // given
-        RunFiles files = new RunFiles(NodeConfig.Mount.POINT_OF_SYSTEM, runDir);
+        RunFiles files = started(true);
         Iterator<Boolean> isAtWork = List.of(true, true, false).iterator();
 
         // when, then
@@ -80,22 +100,28 @@ class RunFilesTest {
 
     @Test
     void shouldNotFlagARestartWhenAStartFails() {
-        RunFiles files = new RunFiles(NodeConfig.Mount.POINT_OF_SYSTEM, runDir);
+        RunFiles files = started(true);
 
         files.stopped();
 
-        assertEquals(List.of(), found());
+        assertFalse(Files.exists(runDir.resolve("pve-cluster/cfs-restart-flag")));
     }
 
     @Test
     void shouldLeaveTheFilesOfTheSystemToItsOwnMount() throws IOException {
-        RunFiles files = new RunFiles(Path.of("/mnt/other"), runDir);
+        RunFiles files = started(false);
 
         files.ready();
         files.stopping();
         files.stopped();
 
         assertEquals(List.of(), found());
+    }
+
+    private RunFiles started(boolean isOwn) {
+        RunFiles files = new RunFiles(isOwn, runDir, gid);
+        files.starting();
+        return files;
     }
 
     private List<Path> found() {

@@ -29,6 +29,7 @@ import org.jpmxcfs.fuse.data.Recovery;
 import org.jpmxcfs.fuse.data.StartDecision;
 import org.jpmxcfs.fuse.data.StartFacts;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.node.MachineAccess;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
@@ -336,7 +337,7 @@ public final class DbCommand extends CommandGroup {
             @Option(
                             names = "--corosync-conf",
                             paramLabel = "FILE",
-                            defaultValue = "/etc/corosync/corosync.conf",
+                            defaultValue = MachineAccess.COROSYNC_CONF,
                             description =
                                     "The configuration of Corosync that the next start finds (default:"
                                             + " ${DEFAULT-VALUE}).")

@@ -30,6 +30,7 @@ import org.jpmxcfs.fuse.machine.systemd.StartProgress;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
+import org.jpmxcfs.fuse.node.MachineAccess;
 import org.jpmxcfs.fuse.node.Mounted;
 import org.jpmxcfs.fuse.node.Node;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -55,7 +56,9 @@ import picocli.CommandLine.Option;
         name = "mount",
         description = {
             "Mount the file system; return when it answers.",
-            "On a witness or standby of a cluster, serve the cluster without a mount."
+            "On a witness or standby of a cluster, serve the cluster without a mount.",
+            "Only the machine's own daemon, at /etc/pve or else with the default data directory,"
+                    + " serves Proxmox's tools and uses Corosync, unless an option asks for it."
         },
         footer = {
             "  jpmxcfs mount /mnt/pve",
@@ -160,9 +163,11 @@ public final class MountCommand extends PrintingCommand {
     @Option(
             names = "--ipc-service",
             paramLabel = "NAME",
-            defaultValue = NodeConfig.Services.DEFAULT_IPC_SERVICE,
-            hidden = true)
-    private String ipcService;
+            description =
+                    "Serve IPC under this name (default: "
+                            + MachineAccess.IPC_SERVICE
+                            + ", which Proxmox's tools use, for the machine's own daemon; otherwise none).")
+    private Optional<String> ipcService = Optional.empty();
 
     @Option(
             names = "--at",
@@ -183,11 +188,12 @@ public final class MountCommand extends PrintingCommand {
     @Option(
             names = "--corosync-conf",
             paramLabel = "FILE",
-            defaultValue = "/etc/corosync/corosync.conf",
             description =
                     "In a cluster, keep a copy of the mount's corosync.conf here, if that directory"
-                            + " exists (default: ${DEFAULT-VALUE}).")
-    private Path corosyncConf;
+                            + " exists, and allow the use of Corosync (default: "
+                            + MachineAccess.COROSYNC_CONF
+                            + " for the machine's own daemon or with --engine=corosync; otherwise none).")
+    private Optional<Path> corosyncConf = Optional.empty();
 
     @Option(names = "--run-dir", paramLabel = "DIR", defaultValue = "/run", hidden = true)
     private Path runDir;
@@ -318,23 +324,30 @@ public final class MountCommand extends PrintingCommand {
     }
 
     private NodeConfig config() throws UserException {
+        Engine chosen = local ? Engine.LOCAL : engine;
+        String name = node.name();
+        DataDirectory data = at == null ? dataDir.directory() : dataDir.orOfMount();
+        Optional<Path> point =
+                at == null && !ClusterFiles.hasMount(data)
+                        ? Optional.empty()
+                        : Optional.of(mountPoint.path());
+        MachineAccess.Asked asked =
+                new MachineAccess.Asked(
+                        chosen, corosyncConf.map(Path::toAbsolutePath), ipcService, noIpc);
         return new NodeConfig(
-                node.name(),
-                local ? Engine.LOCAL : engine,
-                at == null ? dataDir.directory() : dataDir.orOfMount(),
+                name,
+                chosen,
+                data,
                 new StorageSettings(durability, services.history(), syncWindow, flushDelay),
                 mountPoint.path(),
-                at == null && !ClusterFiles.hasMount(dataDir.directory())
-                        ? Optional.empty()
-                        : Optional.of(
-                                new NodeConfig.Mount(
-                                        mountPoint.path(), group, chmod, movesStrayFiles, binding)),
+                point.map(
+                        path -> new NodeConfig.Mount(path, group, chmod, movesStrayFiles, binding)),
                 Optional.empty(),
-                services.config(noIpc ? Optional.empty() : Optional.of(ipcService)),
+                services.config(),
                 new NodeConfig.Machine(
                         runDir.toAbsolutePath(),
                         bootIdFile.toAbsolutePath(),
-                        corosyncConf.toAbsolutePath()));
+                        MachineAccess.of(point, data, asked)));
     }
 
     private void announce(NodeConfig config, Supplier<Optional<String>> remark) {

@@ -180,7 +180,7 @@ public final class ObserveCommand extends PrintingCommand {
                 mountPoint.path(),
                 Optional.empty(),
                 Optional.of(database.toAbsolutePath()),
-                services.config(Optional.empty()),
+                services.config(),
                 NodeConfig.Machine.USUAL);
     }
 }

@@ -88,10 +88,9 @@ public final class ServiceOptions {
         return history;
     }
 
-    /** The services of a daemon; {@code ipcService} is empty if it has none. */
-    public NodeConfig.Services config(Optional<String> ipcService) {
+    /** The services of a daemon. */
+    public NodeConfig.Services config() {
         return new NodeConfig.Services(
-                ipcService,
                 Optional.ofNullable(metrics),
                 Optional.ofNullable(web),
                 Optional.ofNullable(baseline).map(Path::toAbsolutePath),

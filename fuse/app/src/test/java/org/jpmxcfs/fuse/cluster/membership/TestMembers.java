@@ -64,7 +64,7 @@ public final class TestMembers {
                             storage.materializer(),
                             data,
                             Durability.BATCH,
-                            machine.resolve("etc/corosync/corosync.conf"),
+                            Optional.of(machine.resolve("etc/corosync/corosync.conf")),
                             rollback);
             member.begin(new StatusEntries(name, () -> System.nanoTime() / 1_000_000_000));
             files =

@@ -3,16 +3,23 @@ package org.jpmxcfs.fuse.cluster.membership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
+import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.CorosyncException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The copy of corosync.conf on this machine, outside the mount, where Corosync and Proxmox's tools
  * look for it: it must be readable before anything is mounted.
  */
 public record HostConfig(Path file) {
+    private static final Logger LOG = LoggerFactory.getLogger(HostConfig.class);
+
     /**
      * How the tree's corosync.conf compares with the copy, before that is replaced.
      *
@@ -44,14 +51,44 @@ public record HostConfig(Path file) {
 
     /**
      * Replaces the copy atomically if its content differs, whatever its version; returns whether it
-     * did. A machine without Corosync has no directory for it.
+     * did. A machine without Corosync has no directory for it. A file that may be of another
+     * cluster is first kept under a dated name; if that fails, the file stays.
      */
     public boolean replace(byte[] content) throws IOException {
-        if (!hasDirectory() || Arrays.equals(content, present())) {
+        byte[] present = present();
+        if (!hasDirectory() || Arrays.equals(content, present)) {
             return false;
+        }
+        if (present.length > 0 && !isSuccessor(content, present)) {
+            Path kept = DatedCopy.nameOf(file, Instant.now());
+            DurableFiles.replace(kept, present, FileTree.OWNER_FILE); // it may hold a key
+            LOG.warn("{} may belong to another cluster: it is kept as {}", file, kept);
         }
         DurableFiles.replace(file, content);
         return true;
+    }
+
+    /** Two clusters may have one name, so the version and a node must also fit. */
+    private static boolean isSuccessor(byte[] content, byte[] present) {
+        try {
+            ConfiguredCluster next = ConfiguredCluster.read(content);
+            ConfiguredCluster last = ConfiguredCluster.read(present);
+            return next.name().equals(last.name())
+                    && next.version() >= last.version()
+                    && next.nodes().stream().anyMatch(node -> hasNode(last, node));
+        } catch (CorosyncException unreadable) {
+            return false;
+        }
+    }
+
+    /** A node keeps its id when it gets another name or address. */
+    private static boolean hasNode(ConfiguredCluster cluster, ConfiguredCluster.Node node) {
+        return cluster.nodes().stream()
+                .filter(known -> known.id() == node.id())
+                .anyMatch(
+                        known ->
+                                known.name().equals(node.name())
+                                        || known.address().equals(node.address()));
     }
 
     private boolean hasDirectory() {

@@ -92,6 +92,9 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
 
         Ordering ordering();
 
+        /** Whether this daemon may connect to the machine's Corosync. */
+        boolean mayUseCorosync();
+
         /**
          * Ends the engine in use, and begins with the one that the data directory asks for then.
          *
@@ -218,6 +221,9 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
      * @return whether this node is in the group; never without Corosync
      */
     private boolean show(String group, boolean isMember) {
+        if (!host.mayUseCorosync()) {
+            return false;
+        }
         CpgGroup present = groups.get(group);
         if (present != null && !(isMember && present.isOpen())) {
             groups.remove(group).close();
@@ -230,6 +236,11 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
             }
         }
         return isMember;
+    }
+
+    /** Ids of the nodes that show themselves in a group; none without Corosync. */
+    private Set<Integer> nodesIn(List<Member> nodes, String group) {
+        return host.mayUseCorosync() ? CorosyncCheck.present(nodes, group) : Set.of();
     }
 
     private SequencedFiles files() {
@@ -441,8 +452,8 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
             return false; // without Corosync there is nothing to return to
         }
         List<Member> nodes = conversion.conf().nodes();
-        Set<Integer> able = new HashSet<>(CorosyncCheck.present(nodes, FileGroup.NAME));
-        able.addAll(CorosyncCheck.present(nodes, RETURNING_GROUP));
+        Set<Integer> able = new HashSet<>(nodesIn(nodes, FileGroup.NAME));
+        able.addAll(nodesIn(nodes, RETURNING_GROUP));
         return able.size() >= SwitchoverFiles.majorityOf(tree);
     }
 
@@ -480,7 +491,10 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
             try {
                 List<Member> nodes = conversion.conf().nodes();
                 if (request.engine() == Engine.COROSYNC) {
-                    trouble = CorosyncCheck.trouble(nodes);
+                    trouble =
+                            host.mayUseCorosync()
+                                    ? CorosyncCheck.trouble(nodes)
+                                    : "its daemon is not the machine's own, and does not use Corosync: mount it with --corosync-conf";
                 } else {
                     connect(nodes);
                     String firewall =
@@ -516,7 +530,7 @@ public final class SwitchoverAgent implements TreeListener, AutoCloseable {
         boolean haveOthersChanged() throws IOException {
             List<Member> nodes = conversion.conf().nodes();
             if (request.engine() == Engine.COROSYNC) {
-                return !CorosyncCheck.present(nodes, FileGroup.NAME).isEmpty();
+                return !nodesIn(nodes, FileGroup.NAME).isEmpty();
             }
             if (links == null) { // this node has not seen the request
                 connect(nodes);

@@ -47,7 +47,7 @@ public final class CorosyncMember extends ClusterOrdering {
     private static final int TURN_COUNT = 8;
 
     private final Materializer materializer;
-    private final boolean isConnecting;
+    private final Optional<String> detachment;
     private final GroupState state;
     private final Corosync corosync;
     private final CorosyncEngine engine;
@@ -65,8 +65,8 @@ public final class CorosyncMember extends ClusterOrdering {
      * Creates a member that has not begun; journal and materializer remain the caller's.
      *
      * @param hostConfig the file from which this machine's Corosync reads its configuration
-     * @param isConnecting whether to take part; otherwise it stays read-only, and {@code
-     *     hostConfig} unchanged
+     * @param detachment why it takes no part, stays read-only, and leaves {@code hostConfig}
+     *     unchanged; empty to take part
      * @throws IOException if Corosync's libraries are missing
      */
     public CorosyncMember(
@@ -76,11 +76,11 @@ public final class CorosyncMember extends ClusterOrdering {
             Materializer materializer,
             Durability durability,
             Path hostConfig,
-            boolean isConnecting)
+            Optional<String> detachment)
             throws IOException {
         super(nodeName);
         this.materializer = materializer;
-        this.isConnecting = isConnecting;
+        this.detachment = detachment;
         ClaimLedger ledger = new ClaimLedger(nodeName, materializer, System::nanoTime);
         this.state =
                 new GroupState(
@@ -117,7 +117,7 @@ public final class CorosyncMember extends ClusterOrdering {
     @Override
     public void begin(StatusEntries statusEntries) throws IOException {
         super.begin(statusEntries);
-        if (!isConnecting) {
+        if (detachment.isPresent()) {
             return;
         }
         state.index(); // digests every file now, so that no other node waits for it later
@@ -131,7 +131,7 @@ public final class CorosyncMember extends ClusterOrdering {
 
     @Override
     protected boolean isReady() {
-        return !isConnecting || engine.files.isReady();
+        return detachment.isPresent() || engine.files.isReady();
     }
 
     /** Like pmxcfs, it shows no address that a node has not announced. */
@@ -198,7 +198,7 @@ public final class CorosyncMember extends ClusterOrdering {
 
     @Override
     public void useConfig(byte[] corosyncConf) throws IOException {
-        if (!isConnecting) {
+        if (detachment.isPresent()) {
             return;
         }
         long running = engine.cluster.version();
@@ -255,6 +255,9 @@ public final class CorosyncMember extends ClusterOrdering {
     }
 
     private String trouble(FileGroupStatus known) {
+        if (detachment.isPresent()) {
+            return detachment.get();
+        }
         if (engine.isGone) {
             return engine.quorumTrouble()
                     + "; if it ends at once, %s is older than on the other nodes: copy it from one of them first, or, if they have removed this node, run 'jpmxcfs node separate'"
@@ -292,10 +295,6 @@ public final class CorosyncMember extends ClusterOrdering {
 
     /** Why corosync.conf of the tree is not followed; empty when it is. */
     private String configTrouble() {
-        if (!isConnecting) {
-            return "the tree belongs to another cluster than %s: delete the wrong one of config.db and that file, and start again"
-                    .formatted(hostConfig);
-        }
         if (!ownEngine.trouble().isEmpty()) {
             return ownEngine.trouble();
         }

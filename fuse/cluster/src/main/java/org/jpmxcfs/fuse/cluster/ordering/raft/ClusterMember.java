@@ -92,7 +92,7 @@ public final class ClusterMember extends ClusterOrdering {
      * Creates a member that has not begun; journal and materializer remain the caller's.
      *
      * @param data where journal and state are
-     * @param hostConfig where corosync.conf is copied to, outside the mount
+     * @param hostConfig where corosync.conf is copied to, outside the mount; empty for nowhere
      * @param rollback opened with {@code journal}
      */
     public ClusterMember(
@@ -101,7 +101,7 @@ public final class ClusterMember extends ClusterOrdering {
             Materializer materializer,
             DataDirectory data,
             Durability durability,
-            Path hostConfig,
+            Optional<Path> hostConfig,
             RollbackDetector rollback) {
         super(stored.identity().link().nodeName());
         this.stored = stored;
@@ -116,7 +116,7 @@ public final class ClusterMember extends ClusterOrdering {
                         nodeId,
                         materializer::tree,
                         watch,
-                        new HostConfig(hostConfig),
+                        hostConfig.map(HostConfig::new),
                         new HostConfig(stored.directory().resolve("corosync.conf")),
                         this::named,
                         this::follow);

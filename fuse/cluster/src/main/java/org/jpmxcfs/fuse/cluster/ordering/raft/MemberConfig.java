@@ -29,7 +29,7 @@ final class MemberConfig extends ConfigFollower {
 
     private final int nodeId;
     private final Executor later;
-    private final HostConfig copy;
+    private final Optional<HostConfig> copy;
     private final HostConfig followed;
     private final UnaryOperator<Member> named;
     private final Consumer<List<Member>> configured;
@@ -40,7 +40,7 @@ final class MemberConfig extends ConfigFollower {
     /**
      * Reports nothing before {@link #follow}.
      *
-     * @param copy for other programs of this machine
+     * @param copy for other programs of this machine; empty for none
      * @param followed keeps the version that is followed, so that a restart does not take one that
      *     was refused
      * @param named gives a configured member the name that it has now
@@ -50,7 +50,7 @@ final class MemberConfig extends ConfigFollower {
             int nodeId,
             Supplier<Tree> tree,
             Executor executor,
-            HostConfig copy,
+            Optional<HostConfig> copy,
             HostConfig followed,
             UnaryOperator<Member> named,
             Consumer<List<Member>> configured) {
@@ -139,7 +139,7 @@ final class MemberConfig extends ConfigFollower {
         current = next;
         next.withoutEffect().forEach(LOG::warn);
         reportMembers();
-        replace(copy, next.toBytes());
+        copy.ifPresent(file -> replace(file, next.toBytes()));
         replace(followed, next.toBytes());
         if (next.member(nodeId).isEmpty()) {
             later.execute(this::warnIfRemoved);

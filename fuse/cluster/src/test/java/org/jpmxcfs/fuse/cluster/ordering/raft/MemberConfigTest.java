@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
@@ -50,7 +51,7 @@ class MemberConfigTest {
                 1,
                 node::tree,
                 Runnable::run,
-                new HostConfig(hostFile),
+                Optional.of(new HostConfig(hostFile)),
                 new HostConfig(dir.resolve("followed.conf")),
                 member -> member.withName(names.get(member.id())),
                 members -> configured = members);
