@@ -12,9 +12,13 @@ add_guest() {
     printf 'name: %s\ncores: 2\nmemory: 2048\n' "$2" >"/etc/pve/nodes/$HOSTNAME/qemu-server/$1.conf"
 }
 
+send_ipc() {
+    python3 "$checkout/fuse/system-tests/src/test/resources/manual/send-ipc.py" "$@"
+}
+
 # For preparations: Proxmox's pvedaemon logs the text $2 for the user $1.
 log_line() {
-    python3 "$checkout/fuse/system-tests/src/test/resources/manual/send-log-line.py" "$1" pvedaemon "$2"
+    send_ipc log "$1" pvedaemon "$2"
 }
 
 # For preparations: makes the service look installed.
