@@ -137,10 +137,15 @@ final class SchemaComparison {
                     .filter(target -> !names(row, target))
                     .ifPresent(target -> add(Topic.REFERENCE, place, "names: " + target));
         }
-        known.ifPresent(present -> compareForm(subject, setting, present.form()));
+        known.ifPresent(present -> compareForm(subject, setting, present));
     }
 
-    private void compareForm(String subject, Property setting, ValueForm form) {
+    private void compareForm(String subject, Property setting, SettingRow row) {
+        ValueForm form = row.form();
+        if ((row.is(Trait.INTEGER) && !setting.type().equals("integer"))
+                || (row.is(Trait.DECIMAL) && !setting.type().equals("number"))) {
+            add(Topic.FORM, subject, "is " + setting.type() + ", against the number in its row");
+        }
         if (isBoolean(setting) != (form == ValueForm.BOOLEAN)
                 || setting.type().equals("array") != form.hasLines()) {
             add(Topic.FORM, subject, "is " + setting.type() + ", and " + form + " in its row");

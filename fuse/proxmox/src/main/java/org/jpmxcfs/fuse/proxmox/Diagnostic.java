@@ -14,6 +14,7 @@ public record Diagnostic(int line, Kind kind, String message) {
 
     public enum Kind {
         IGNORED,
+        INVALID_VALUE,
         MISSING_EMPTY_LINE,
         DEFINED_TWICE,
         /** Only newer versions refuse it. */

@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.history.change.Event.CleanedUp;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.proxmox.Typos;
 import org.jpmxcfs.fuse.proxmox.UserFile;
+import org.jpmxcfs.fuse.proxmox.check.ValueCheck;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
@@ -116,7 +117,11 @@ final class Cleanups {
     /** An unknown name alone is no evidence: a plugin or a newer Proxmox may know the setting. */
     private boolean isMistake(ObjectKey key, SettingChange line, ChangeHead writer)
             throws IOException {
-        boolean looksInvalid = Typos.isMisspelledSetting(key.kind(), line.name());
+        boolean looksInvalid =
+                Typos.isMisspelledSetting(key.kind(), line.name())
+                        || ValueCheck.unmetRule(
+                                        key.kind(), line.name(), line.before().orElseThrow())
+                                .isPresent();
         return (looksInvalid && !hasProxmoxSavedSince(writer)) || isUndone(writer);
     }
 

@@ -222,6 +222,15 @@ class HandEditTest {
     }
 
     @Test
+    void shouldNotBringBackANumberThatProxmoxCannotParse() throws IOException {
+        bench.edit(VM, "cores: 2\nmemory: 2G\n");
+
+        bench.undo(bench.save(VM, "cores: 4\n"));
+
+        assertEquals("cores: 2\n", bench.text(VM));
+    }
+
+    @Test
     void shouldUndoThatUndo() throws IOException {
         bench.undo(bench.undo(bench.edit(VM, "memory: 512\n")));
 

@@ -19,9 +19,7 @@ import org.jpmxcfs.fuse.data.StartFacts.Conf;
 import org.jpmxcfs.fuse.proxmox.FirewallFile;
 import org.jpmxcfs.fuse.proxmox.FirewallLevel;
 import org.jpmxcfs.fuse.proxmox.JsonReferences;
-import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.References;
-import org.jpmxcfs.fuse.proxmox.SectionFile;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
@@ -138,11 +136,12 @@ final class ConfigFiles {
         List<UserFile.Entry> users = List.of();
         Optional<FirewallFile> clusterFirewall = Optional.empty();
         if (ObjectKind.sectionFiles().contains(path)) {
-            sections = syntax.read((text, out) -> SectionFile.of(path, text, out)).sections();
+            sections =
+                    syntax.read((text, out) -> ValueCheck.readSections(path, text, out)).sections();
         } else if (path.equals(UserFile.PATH)) {
             users = syntax.read(UserFile::read);
         } else if (path.equals(DATACENTER)) {
-            syntax.read(OptionsFile.HOST::read);
+            syntax.read((text, out) -> ValueCheck.readOptions(ObjectKind.DATACENTER, text, out));
         } else if (path.equals(FirewallFile.OF_CLUSTER)) {
             clusterFirewall = Optional.of(readFirewall(path, syntax, Optional.empty()));
         } else if (FirewallLevel.of(path).isPresent()) {

@@ -16,6 +16,8 @@ import org.jpmxcfs.fuse.proxmox.OptionsFile;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
 import org.jpmxcfs.fuse.proxmox.References;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
+import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.materializer.views.GuestPath;
 
 /**
@@ -57,8 +59,17 @@ record GuestFacts(
 
     static GuestFacts of(GuestPath guest, byte[] content) {
         SyntaxCheck syntax = new SyntaxCheck(guest.toString(), content);
+        ObjectKind kind = ObjectFile.keyOf(guest).kind();
         GuestDefinition config =
-                new GuestDefinition(syntax.text(), syntax.read(OptionsFile.GUEST::read));
+                new GuestDefinition(
+                        syntax.text(),
+                        syntax.read((text, out) -> ValueCheck.readOptions(kind, text, out)));
+        if (syntax.text().isBlank()) {
+            syntax.addOfFile(
+                    FindingCode.EMPTY_GUEST,
+                    "the file is empty, so the guest has no disks and no settings: see 'jpmxcfs history %d'"
+                            .formatted(guest.id()));
+        }
         List<Mention> mentions = new ArrayList<>();
         SortedSet<String> storages = new TreeSet<>();
         Set<String> addresses = new HashSet<>();

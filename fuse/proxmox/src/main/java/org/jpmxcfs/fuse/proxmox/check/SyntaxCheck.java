@@ -81,6 +81,7 @@ final class SyntaxCheck {
                             isFirewall
                                     ? FindingCode.IGNORED_FIREWALL_LINE
                                     : FindingCode.IGNORED_LINE;
+                    case INVALID_VALUE -> FindingCode.INVALID_VALUE;
                     case MISSING_EMPTY_LINE -> FindingCode.MISSING_EMPTY_LINE;
                     case OUTDATED -> FindingCode.OUTDATED_FIREWALL_LINE;
                     case DEFINED_TWICE -> FindingCode.DEFINED_TWICE;
@@ -98,7 +99,7 @@ final class SyntaxCheck {
         return new ConfigFault(code, place, message, subject, sources());
     }
 
-    private void addOfFile(FindingCode code, String reason) {
+    void addOfFile(FindingCode code, String reason) {
         String subject = ConfigFiles.lastingName(path);
         faults.add(new ConfigFault(code, Printable.path(path), reason, subject, sources()));
     }

@@ -74,6 +74,10 @@ public record SettingRow(
         AVAILABILITY,
         /** Of a storage: the API edits it, and its plugin then rewrites no secret. */
         ADJUSTABLE,
+        /** Its value is a whole number, which {@code check} verifies. */
+        INTEGER,
+        /** The same with an optional fraction. */
+        DECIMAL,
         /** In {@code user.cfg}, its value has percent escapes. */
         ESCAPED,
         /** The API accepts it from root@pam only. */

@@ -35,9 +35,9 @@ final class SettingTable {
             """
             [vm ct]
             arch                        text             all
-            cores                       text             all
-            cpulimit                    text             all
-            cpuunits                    text             all
+            cores                       text             all     integer
+            cpulimit                    text             all     decimal
+            cpuunits                    text             all     integer
             delete                      text             all     state
             description                 text             tab     free-text
             digest                      text             shell   state
@@ -45,7 +45,7 @@ final class SettingTable {
             lock                        text             all     state routine
             lxc.*                       lines            tab
             lxc.environment*            lines            shell   mask=variable
-            memory                      text             all
+            memory                      text             all     integer
             meta                        text             tab     generated
             nameserver                  text             all
             net[n]                      options:model    all     device
@@ -71,7 +71,7 @@ final class SettingTable {
             args                        text             tab     root-only
             audio[n]                    options:device   all     device
             autostart                   boolean          all
-            balloon                     text             all
+            balloon                     text             all     integer
             bios                        text             all
             boot                        text             all
             bootdisk                    text             all
@@ -95,8 +95,8 @@ final class SettingTable {
             kvm                         boolean          all
             localtime                   boolean          all
             machine                     text             all
-            migrate_downtime            text             tab
-            migrate_speed               text             tab
+            migrate_downtime            text             tab     decimal
+            migrate_speed               text             tab     integer
             name                        text             all     free-text
             numa                        boolean          all
             numa[n]                     text             all
@@ -110,10 +110,10 @@ final class SettingTable {
             scsi[n]                     options:file     all     disk sorted -> storage in volumes
             scsihw                      text             all
             serial[n]                   options          all     device root-only unless=socket
-            shares                      text             all
+            shares                      text             all     integer
             smbios[n]                   options          tab
-            smp                         text             tab
-            sockets                     text             all
+            smp                         text             tab     integer
+            sockets                     text             all     integer
             spice_enhancements          options          tab
             sshkeys                     text             tab
             startdate                   text             tab
@@ -121,7 +121,7 @@ final class SettingTable {
             tdf                         boolean          tab
             tpmstate[n]                 options:file     all     disk -> storage in volumes
             usb[n]                      options:host     all     device root-only unless=mapping,spice -> mapping in option:mapping
-            vcpus                       text             all
+            vcpus                       text             all     integer
             vga                         options:type     all
             virtio[n]                   options:file     all     disk sorted -> storage in volumes
             virtiofs[n]                 options:dirid    all     device -> mapping in option:dirid
@@ -140,9 +140,9 @@ final class SettingTable {
             hostname                    text             all     free-text
             mp[n]                       options:volume   all     disk -> storage in volumes
             rootfs                      options:volume   all     disk -> storage in volumes
-            swap                        text             all
+            swap                        text             all     integer
             timezone                    text             all
-            tty                         text             all
+            tty                         text             all     integer
             unprivileged                boolean          all
 
             [firewall node-firewall guest-firewall]
@@ -166,7 +166,7 @@ final class SettingTable {
             language                    text             all
             location                    text             tab
             mac_prefix                  text             all
-            max_workers                 text             all
+            max_workers                 text             all     integer
             migration                   options:type     all
             migration_unsecure          boolean          tab
             next-id                     options          all
@@ -228,8 +228,8 @@ final class SettingTable {
             auto-rebalance              boolean          all
             failback                    boolean          all
             group                       text             all     -> group else remove-place
-            max_relocate                text             all
-            max_restart                 text             all
+            max_relocate                text             all     integer
+            max_restart                 text             all     integer
             state                       text             all
 
             [ha-rule]
@@ -247,7 +247,7 @@ final class SettingTable {
 
             [replication]
             disable                     boolean          all
-            rate                        text             all
+            rate                        text             all     decimal
             remove_job                  text             tab
             schedule                    text             all
             target                      text             all     -> node else remove-section
@@ -255,7 +255,7 @@ final class SettingTable {
 
             [job]
             all                         boolean          all
-            bwlimit                     text             all
+            bwlimit                     text             all     integer
             compress                    text             all
             dumpdir                     text             tab
             enable-new                  boolean          tab
@@ -265,8 +265,8 @@ final class SettingTable {
             exclude-path                lines            tab
             fleecing                    options:enabled  tab     -> storage in option:storage
             full                        boolean          tab
-            ionice                      text             tab
-            lockwait                    text             tab
+            ionice                      text             tab     integer
+            lockwait                    text             tab     integer
             mailnotification            text             tab
             mailto                      text             tab
             maxfiles                    text             tab
@@ -278,7 +278,7 @@ final class SettingTable {
             notification-target         text             tab
             pbs-change-detection-mode   text             tab
             performance                 options          tab
-            pigz                        text             tab
+            pigz                        text             tab     integer
             pool                        text             all     -> pool
             protected                   boolean          tab     needs=storage
             prune-backups               options          all     indivisible
@@ -293,10 +293,10 @@ final class SettingTable {
             script                      text             tab
             stdexcludes                 boolean          tab
             stop                        boolean          tab
-            stopwait                    text             tab
+            stopwait                    text             tab     integer
             storage                     text             all     -> storage
             tmpdir                      text             tab
-            zstd                        text             tab
+            zstd                        text             tab     integer
 
             [storage]
             base                        text             tab     availability -> storage in volume-id
@@ -325,7 +325,7 @@ final class SettingTable {
             lio_tpg                     text             tab
             managed-multipath           boolean          tab
             master-pubkey               text             tab
-            max-protected-backups       text             tab     adjustable
+            max-protected-backups       text             tab     adjustable integer
             maxfiles                    text             tab
             mkdir                       boolean          tab
             monhost                     text             all     place
@@ -339,13 +339,13 @@ final class SettingTable {
             password                    text             secret
             path                        text             all     place
             pool                        text             all     place
-            port                        text             all     place
+            port                        text             all     place integer
             portal                      text             all     place
             portals                     text             all     place
             preallocation               text             tab
             prune-backups               options          all     indivisible adjustable
             saferemove                  boolean          tab
-            saferemove-stepsize         text             tab
+            saferemove-stepsize         text             tab     integer
             saferemove_throughput       text             tab
             server                      text             all     place
             server2                     text             all     place
@@ -383,28 +383,28 @@ final class SettingTable {
             disable-arp-nd-suppression  boolean          tab
             dns                         text             tab     -> dns-server
             dnszone                     text             tab
-            dp-id                       text             tab
+            dp-id                       text             tab     integer
             exitnodes                   set              all     -> node else remove-place
             exitnodes-local-routing     boolean          tab
             exitnodes-primary           text             tab     -> node else remove-place
             fabric                      text             tab     place
             ipam                        text             tab     place -> ipam
             mac                         text             tab
-            mtu                         text             all
+            mtu                         text             all     integer
             nodes                       set              all     availability -> node else remove-section
             peers                       text             all     place
             reversedns                  text             tab     -> dns-server
             route                       lines            tab
             rt-import                   text             tab
-            tag                         text             all     place
+            tag                         text             all     place integer
             vlan-protocol               text             tab     place
-            vrf-vxlan                   text             tab
-            vxlan-port                  text             tab     place
+            vrf-vxlan                   text             tab     integer
+            vxlan-port                  text             tab     place integer
 
             [vnet]
             alias                       text             tab     free-text
             isolate-ports               boolean          tab
-            tag                         text             all     place
+            tag                         text             all     place integer
             vlanaware                   boolean          tab     availability
             zone                        text             all     place -> zone else remove-section
 
@@ -417,10 +417,10 @@ final class SettingTable {
             vnet                        text             all     place -> vnet else remove-section
 
             [sdn-controller]
-            asn                         text             tab     place
+            asn                         text             tab     place integer
             bgp-multipath-as-path-relax boolean          tab
             ebgp                        boolean          tab
-            ebgp-multihop               text             tab
+            ebgp-multihop               text             tab     integer
             fabric                      text             tab
             isis-domain                 text             tab
             isis-ifaces                 text             tab
@@ -431,15 +431,15 @@ final class SettingTable {
 
             [ipam]
             fingerprint                 text             tab
-            section                     text             tab     place
+            section                     text             tab     place integer
             token                       text             secret
             url                         text             tab     mask=url-path place
 
             [sdn-dns]
             fingerprint                 text             tab
             key                         text             secret
-            reversemaskv6               text             tab
-            ttl                         text             tab
+            reversemaskv6               text             tab     integer
+            ttl                         text             tab     integer
             url                         text             tab     mask=url-path place
 
             [fabric]
@@ -470,7 +470,7 @@ final class SettingTable {
             issuer-url                  text             tab     place
             mode                        text             all
             password                    text             secret
-            port                        text             all     place
+            port                        text             all     place integer
             prompt                      text             tab
             query-userinfo              boolean          tab
             scopes                      text             tab
@@ -514,31 +514,31 @@ final class SettingTable {
             bucket                      text             tab
             disable                     boolean          all
             influxdbproto               text             tab
-            max-body-size               text             tab
-            mtu                         text             all
+            max-body-size               text             tab     integer
+            mtu                         text             all     integer
             organization                text             tab
             otel-compression            text             tab
             otel-headers                text             secret
-            otel-max-body-size          text             tab
+            otel-max-body-size          text             tab     integer
             otel-path                   text             tab
             otel-protocol               text             tab
             otel-resource-attributes    text             tab
-            otel-timeout                text             tab
+            otel-timeout                text             tab     integer
             otel-verify-ssl             boolean          tab
             path                        text             all
-            port                        text             all
+            port                        text             all     integer
             proto                       text             tab
             server                      text             all
-            timeout                     text             tab
+            timeout                     text             tab     integer
             token                       text             secret
             verify-certificate          boolean          tab
 
             [cpu-model]
             flags                       text             tab
-            guest-phys-bits             text             tab
+            guest-phys-bits             text             tab     integer
             hidden                      boolean          tab
             hv-vendor-id                text             tab
-            level                       text             tab
+            level                       text             tab     integer
             phys-bits                   text             tab
             reported-model              text             tab
 

@@ -615,7 +615,7 @@ class ConfigCheckTest {
     void shouldListTenGuestsWithoutABackupAndDependOnNoOtherFile() {
         Map<String, String> texts = new TreeMap<>();
         for (int id = 100; id < 110; id++) {
-            texts.put("nodes/a/lxc/" + id + ".conf", "");
+            texts.put("nodes/a/lxc/" + id + ".conf", "cores: 1\n");
         }
 
         ConfigFault fault = ConfigCheck.of(contents(texts), "a").get(0);

@@ -66,6 +66,20 @@ class DroppedLinesTest {
         assertEquals("", String.join("\n", wrong));
     }
 
+    @Test
+    void shouldNameAnEmptiedGuestAndNotOneThatIsBeingCreated() {
+        SortedMap<String, byte[]> files = new TreeMap<>();
+        files.put("nodes/a/qemu-server/100.conf", Names.toBytes("\n"));
+        files.put("nodes/a/qemu-server/101.conf", Names.toBytes("lock: create\n"));
+
+        assertEquals(
+                List.of("nodes/a/qemu-server/100.conf"),
+                ConfigCheck.of(files, "a").stream()
+                        .filter(fault -> fault.code() == FindingCode.EMPTY_GUEST)
+                        .map(ConfigFault::place)
+                        .toList());
+    }
+
     private static List<String> dropped(SortedMap<String, byte[]> files) {
         return ConfigCheck.of(files, "a").stream()
                 .filter(fault -> fault.code().weight() == FindingCode.Weight.DROPPED)

@@ -40,6 +40,8 @@ class IncrementalCheckTest {
                     FindingCode.BYTE_ORDER_MARK,
                     FindingCode.WINDOWS_LINE_ENDS,
                     FindingCode.MISSING_EMPTY_LINE,
+                    FindingCode.INVALID_VALUE,
+                    FindingCode.EMPTY_GUEST,
                     FindingCode.COROSYNC_CONF,
                     FindingCode.GUESTS_OF_OTHER_NODE,
                     FindingCode.NOT_CHECKED);

@@ -17,7 +17,7 @@ class SettingsCheckTest {
                     "nodes/a/qemu-server/100.conf",
                     "scsi0: nas:vm-100-disk-0|ide2: cd:iso/x.iso,media=cdrom|",
                     "nodes/a/qemu-server/101.conf",
-                    "",
+                    "cores: 1|",
                     "storage.cfg",
                     "nfs: nas||nfs: cd|>content iso|",
                     "ha/resources.cfg",
