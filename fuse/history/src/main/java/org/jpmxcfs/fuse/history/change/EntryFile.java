@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.history.change;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.SecretFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
@@ -64,6 +66,26 @@ public enum EntryFile {
             case SSH_KEYS -> Optional.of(sshKeys(content));
             case MEMBERS -> members(content);
         };
+    }
+
+    /** A content in a fixed order, where Proxmox shuffles the entries at each save. */
+    public String sorted(byte[] content) {
+        String text = Names.ofBytes(content);
+        return switch (this) {
+            case PASSWORDS, TOKENS ->
+                    Stream.of(text.split("\n", -1)).sorted().collect(Collectors.joining("\n"));
+            case SECOND_FACTORS -> sortedJson(text);
+            case NOTIFICATION_TARGETS, SSH_KEYS, MEMBERS -> text;
+        };
+    }
+
+    private static String sortedJson(String text) {
+        try {
+            return JSON.writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                    .writeValueAsString(JSON.readValue(text, Object.class));
+        } catch (IOException olderFormat) {
+            return text;
+        }
     }
 
     private static Map<String, String> lines(Pattern form, byte[] content) {

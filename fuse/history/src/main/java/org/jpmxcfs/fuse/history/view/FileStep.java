@@ -28,20 +28,22 @@ record FileStep(
      * @param file empty if it has no objects, or cannot be read
      * @param objects those of that file. An {@link EntryFile} is one object of the kind {@code
      *     FILE}, with a setting for each entry.
+     * @param sorted the {@linkplain EntryFile#sorted sorted} content of such a file
      */
     record Version(
             PathState state,
             Optional<ObjectFile> file,
-            Optional<Map<ObjectKey, ConfigObject>> objects) {
+            Optional<Map<ObjectKey, ConfigObject>> objects,
+            Optional<String> sorted) {
         static Version unread(PathState state) {
-            return new Version(state, Optional.empty(), Optional.empty());
+            return new Version(state, Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         static Version read(String path, PathState state, Optional<byte[]> content) {
             Optional<EntryFile> form = EntryFile.at(path);
             if (form.isEmpty()) {
                 Optional<ObjectFile> file = ObjectFile.read(path, content);
-                return new Version(state, file, file.map(ObjectFile::objects));
+                return new Version(state, file, file.map(ObjectFile::objects), Optional.empty());
             }
             ObjectKey key = new ObjectKey(ObjectKind.FILE, path);
             Optional<Map<String, String>> entries =
@@ -49,7 +51,8 @@ record FileStep(
             return new Version(
                     state,
                     Optional.empty(),
-                    entries.map(all -> Map.of(key, new ConfigObject(key, all))));
+                    entries.map(all -> Map.of(key, new ConfigObject(key, all))),
+                    content.map(form.get()::sorted));
         }
     }
 
@@ -71,6 +74,9 @@ record FileStep(
     boolean hasOtherLines() {
         if (EntryFile.at(path).isPresent() && !before.state().exists() && !isOpaque()) {
             return false; // Proxmox creates such files without entries
+        }
+        if (!isOpaque() && before.sorted().isPresent() && before.sorted().equals(after.sorted())) {
+            return !before.objects().equals(after.objects()); // the last of two entries counts
         }
         // In an unknown file, order and spelling may count too.
         if (before.file().isEmpty() || after.file().isEmpty() || !ObjectFile.hasObjects(path)) {

@@ -171,6 +171,27 @@ class ChangeOriginTest {
         assertEquals(List.of("user ann@pve: removed"), story.wordsAfter(start));
     }
 
+    /** A semicolon ends a line. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "shadow.cfg|bob:x:;eve:y:;|eve:y:;bob:x:;|removed",
+                "shadow.cfg|bob:x:;ann:y:;|bob:x:;|removed, with secret",
+                "token.cfg|bob@pve!a x;eve@pve!a y;|eve@pve!a y;bob@pve!a x;|removed",
+                "tfa.cfg|{\"users\":{\"a\":{},\"b\":{}}}|{\"users\":{\"b\":{},\"a\":{}}}|removed"
+            })
+    void shouldNotTakeAnotherOrderForASecret(String file, String before, String after, String words)
+            throws IOException {
+        story.later(VIM).save("priv/" + file, before.replace(';', '\n'));
+        start = story.save("user.cfg", "user:ann@pve:1:0::::::\n").lastIndex();
+
+        story.later(story.task("root@pam", "")).save("priv/" + file, after.replace(';', '\n'));
+        story.save("user.cfg", "");
+
+        assertEquals(List.of("user ann@pve: " + words), story.wordsAfter(start));
+    }
+
     private List<ChangeOrigin> origins() throws IOException {
         return story.changesAfter(start).stream().map(change -> change.head().madeBy()).toList();
     }
