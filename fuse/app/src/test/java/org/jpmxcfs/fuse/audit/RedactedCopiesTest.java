@@ -397,6 +397,7 @@ class RedactedCopiesTest {
         CommandRun verify = CommandRun.of("audit", "verify", dataDir.toString());
         assertEquals(0, verify.status(), verify::toString);
         assertTrue(verify.out().contains("request or log line of"), verify::toString);
+        assertTrue(verify.out().contains("keep the hash from before"), verify::toString);
     }
 
     private List<String> changeNames() {

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,12 +71,51 @@ class EmptyAnswersTest {
     @ValueSource(
             strings = {
                 "history --since=1798500000",
-                "history --until=1798500000",
                 "history --json --since=1798500000",
-                "history --steps --until=1798500000"
+                "history --steps --since=1798500000"
             })
     void shouldRefuseANumberBeyondTheHistory(String command) {
         CommandRun.assertRefused("write a time as @1798500000", run(command));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "history",
+                "history 100",
+                "history --json",
+                "history --steps",
+                "history --all",
+                "history -p"
+            })
+    void shouldTakeAnEndBeyondTheHistoryForNoLimit(String command) {
+        CommandRun run = run(command + " --until=999999999");
+
+        assertEquals(0, run.status(), run::toString);
+        assertEquals(run(command).out(), run.out());
+        assertTrue(run.err().contains("--until sets no limit"), run::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--kind=permission --search=interns, true",
+        "--search=carol, true",
+        "carol@pve, true",
+        "100 --kind=permission, true",
+        "storage.cfg --search=interns, false",
+        "--by=ops@pve --search=interns, false",
+        "user.cfg, false"
+    })
+    void shouldSayThatRedactedChangesWereNotSearched(String options, boolean isSaid)
+            throws IOException {
+        story.later(ClusterStory.VIM).save("user.cfg", Names.ofBytes(RemovedContent.ofSize(80)));
+        story.later(ClusterStory.VIM).save("user.cfg", CAROL + "acl:1:/:@interns:Administrator:\n");
+
+        CommandRun run = run("history " + options);
+
+        assertEquals(0, run.status(), run::toString);
+        assertEquals(
+                isSaid, run.err().contains("not searched: 2 changes of user.cfg"), run::toString);
     }
 
     @Test

@@ -192,7 +192,11 @@ class HistoryIT {
 
         // then
         assertTrue(
-                typed.shown().matches("(?s).*entry " + index + " +pasted.*Remove the contents.*"),
+                typed.shown()
+                        .matches(
+                                "(?s).*or undo [12] change.*entry "
+                                        + index
+                                        + " +pasted.*Remove the contents.*"),
                 typed::shown);
         assertEquals(0, typed.status(), typed::shown);
     }

@@ -327,8 +327,12 @@ public final class AuditCommand {
             }
             if (answer.hash != null) {
                 out.printf(
-                        "Keep this elsewhere for the next check: --known=%d:%s%n",
-                        answer.hashIndex, answer.hash);
+                        "Keep this elsewhere for the next check%s: --known=%d:%s%n",
+                        answer.removedTextIndexes.isEmpty()
+                                ? ""
+                                : ", and keep the hash from before the redaction too",
+                        answer.hashIndex,
+                        answer.hash);
             }
         }
     }

@@ -31,6 +31,7 @@ import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.git.ExportScope;
 import org.jpmxcfs.fuse.history.git.FastExport;
+import org.jpmxcfs.fuse.history.service.BeyondHistoryException;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
@@ -217,12 +218,23 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                     history -> {
                         ChangeListing listing =
                                 new ChangeListing(history, progress, pager.out(), newest);
+                        noteOpenEnd(listing);
                         if (isByFiles) {
                             printSteps(listing, treePath.name());
                         } else {
                             printChanges(listing, treePath.name());
                         }
                     });
+        }
+    }
+
+    /** Scripts give a large number for "no limit", but it may also be meant as a time. */
+    private void noteOpenEnd(ChangeListing listing) throws IOException {
+        try {
+            listing.history().bound(Optional.ofNullable(until));
+        } catch (BeyondHistoryException beyond) {
+            listing.progress().clear();
+            note("--until sets no limit: " + beyond.getMessage());
         }
     }
 
@@ -258,6 +270,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     }
 
     private boolean print(ChangeListing listing, ChangeQuery query) throws IOException {
+        listing.history().view().unsearched(query).ifPresent(this::note);
         return withPatch
                 ? listing.printPatches(query, withPrivate)
                 : listing.printChanges(query, json.isWanted());
@@ -366,7 +379,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     private ChangeFilter filter(HistoryReader history, Predicate<String> files) throws IOException {
         return new ChangeFilter(
                 history.bound(Optional.ofNullable(since)),
-                history.bound(Optional.ofNullable(until)),
+                history.resolve(Optional.ofNullable(until)),
                 Optional.ofNullable(by),
                 files.and(excluded().negate()));
     }

@@ -30,6 +30,7 @@ import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.Polling;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,9 +116,9 @@ public final class HistoryRedactCommand extends PrintingCommand {
             found = RedactionSearch.of(past, name, sought, user, node, progress);
         }
         if (!json.isWanted()) {
-            printVersions(found, out);
+            printVersions(found, mount, out);
         } else if (!isDryRun && yes.asksAsTyped()) {
-            printVersions(found, err);
+            printVersions(found, mount, err);
         }
         boolean isDone = false;
         List<String> ofPmxcfs = KnownHashes.missing(mount.status().order(), mount.data());
@@ -139,8 +140,25 @@ public final class HistoryRedactCommand extends PrintingCommand {
         print(treePath, found, isDone, mount, ofPmxcfs);
     }
 
-    private static void printVersions(RedactionSearch.Found found, PrintWriter people) {
+    /** A view that cannot be built, as on a full disk, must not prevent a redaction. */
+    private String affectedChanges(RedactionSearch.Found found, LiveMount mount) {
+        try {
+            long count =
+                    NodeHistory.read(
+                            mount.data(),
+                            reading(),
+                            history -> history.countChangesAt(found.entries()));
+            return Plural.of(count, "change");
+        } catch (IOException withoutView) {
+            return "an unknown number of changes";
+        }
+    }
+
+    private void printVersions(RedactionSearch.Found found, LiveMount mount, PrintWriter people) {
         if (!found.versions().isEmpty()) {
+            people.printf(
+                    "The history will no longer describe, search or undo %s.%n",
+                    affectedChanges(found, mount));
             people.println("These versions lose their content:");
         }
         for (RedactionSearch.Version version : found.versions()) {

@@ -62,7 +62,7 @@ record HistoryEndpoints(ApiContext context, Feed feed) {
                 context.read(
                         history ->
                                 new ChangeFilter(
-                                        history.bound(since), history.bound(until), by, files));
+                                        history.bound(since), history.resolve(until), by, files));
         StepPage page =
                 readSteps(
                         steps -> {

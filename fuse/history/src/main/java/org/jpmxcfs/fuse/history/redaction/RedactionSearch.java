@@ -102,6 +102,7 @@ public final class RedactionSearch {
      * @param versionCount contents of the file that are removed
      * @param holders other files that still hold what was to be removed
      * @param names paths and users with the text in their names, which cannot be removed
+     * @param entries those that wrote, moved or replaced a content that is removed
      */
     public record Found(
             long firstIndex,
@@ -112,7 +113,8 @@ public final class RedactionSearch {
             Redaction redaction,
             List<Version> versions,
             List<Line> lines,
-            List<String> names) {}
+            List<String> names,
+            List<Long> entries) {}
 
     /** A request or log line that loses its end: what stays of it, and its first entry. */
     public record Line(String kept, long index, long timeMillis) {}
@@ -127,6 +129,7 @@ public final class RedactionSearch {
         private final long firstVersion;
         private final List<Redaction.Write> writes = new ArrayList<>();
         private final List<FileVersion> files = new ArrayList<>();
+        private final List<Long> entries = new ArrayList<>();
         private final Map<Author, Long> authors = new HashMap<>(); // with the time of a write
         private String path; // of the file, once it was found to hold a text; null before that
         private long lastIndex;
@@ -346,7 +349,8 @@ public final class RedactionSearch {
                         .sorted(Comparator.comparingLong(Version::index))
                         .toList(),
                 texts.lines(),
-                List.copyOf(namesWithText));
+                List.copyOf(namesWithText),
+                replaced.stream().flatMap(c -> c.entries.stream()).distinct().toList());
     }
 
     /** The values of lines may be common, so they count only near a version that is removed. */
@@ -456,6 +460,7 @@ public final class RedactionSearch {
             if (write != null) {
                 add(entry, write, content);
             }
+            content.entries.add(entry.index());
             look(tree, file, content);
         }
     }
@@ -504,6 +509,7 @@ public final class RedactionSearch {
 
     private void end(Content content, Entry entry, Tree tree) {
         if (content != null && content.path != null && entry.index() > sought.keptIndex) {
+            content.entries.add(entry.index());
             content.endMillis = entry.timeMillis();
             content.endVersion = tree.version();
             replaced.add(content);

@@ -97,8 +97,9 @@ public final class HistoryReader implements AutoCloseable {
     }
 
     /**
-     * As {@link #resolve}, for the start or end of a selection. A number beyond the journal is
-     * refused: it is mostly meant as a time, and would select nothing or everything.
+     * As {@link #resolve}, for the start of a selection, or the end of one that is undone. A number
+     * beyond the journal is refused: it is mostly meant as a time, and would select nothing or
+     * everything.
      */
     public Optional<Moment> bound(Optional<Moment> moment) throws IOException {
         long number = moment.map(Moment::asIndex).orElse(OptionalLong.empty()).orElse(0);
@@ -161,6 +162,11 @@ public final class HistoryReader implements AutoCloseable {
     }
 
     // --- changes and blame ----------------------------------------------------------------------
+
+    /** See {@link HistoryView#countChangesAt}. */
+    public long countChangesAt(List<Long> entries) throws IOException {
+        return view().countChangesAt(entries);
+    }
 
     /** The newest changes, oldest first. */
     public List<Change> newestChanges(ChangeQuery query, int count) throws IOException {

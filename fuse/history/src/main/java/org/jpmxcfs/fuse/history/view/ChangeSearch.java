@@ -6,15 +6,19 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
@@ -25,11 +29,14 @@ import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.ChangeQuery.Scope;
 import org.jpmxcfs.fuse.past.ChangeName;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.UserFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -124,6 +131,68 @@ final class ChangeSearch {
                 row -> {
                     Change change = read(reader, ChangeReader.head(row));
                     return !isShown(change) || out.test(change);
+                },
+                values.toArray());
+    }
+
+    /** See {@link HistoryView#unsearched}. */
+    static Optional<String> unsearched(DerivedDatabase database, ChangeQuery query)
+            throws IOException {
+        if (!query.isBySetting() && query.kinds().isEmpty()) {
+            return Optional.empty(); // the listing has such changes, as those of files
+        }
+        Set<Long> changes = new HashSet<>();
+        SortedSet<String> paths = new TreeSet<>();
+        List<Subject> subjects = new ArrayList<>(List.of(query.subject()));
+        if (query.subject() instanceof Subject.OfGuest
+                && query.kinds().contains(ObjectKind.PERMISSION)) {
+            subjects.add(new Subject.OfPath(UserFile.PATH));
+        }
+        for (Subject subject : subjects) {
+            new ChangeSearch(database, ChangeQuery.of(subject, query.filter()))
+                    .findOpaque(changes, paths);
+        }
+        if (changes.isEmpty()) {
+            return Optional.empty();
+        }
+        String others = paths.size() > 1 ? " and " + Plural.of(paths.size() - 1, "other file") : "";
+        return Optional.of(
+                "not searched: %s of %s%s, whose content is redacted or unreadable"
+                        .formatted(
+                                Plural.of(changes.size(), "change"),
+                                Printable.path(paths.first()),
+                                others));
+    }
+
+    /** Adds the selected changes with a version whose settings cannot be read, and those files. */
+    private void findOpaque(Set<Long> changes, Set<String> paths) throws IOException {
+        where("opaque.is_opaque");
+        if (query.subject() instanceof Subject.OfGuest of) {
+            where("+opaque.guest = ?", of.guest().life());
+        }
+        String directory = query.subject() instanceof Subject.OfGuest ? "" : query.subject().path();
+        database.visit(
+                """
+                SELECT c.id, p.path FROM files opaque INDEXED BY opaque_files
+                CROSS JOIN change_log c ON c.id = opaque.change
+                CROSS JOIN paths p ON p.id = opaque.path WHERE\s"""
+                        + String.join(" AND ", conditions),
+                row -> {
+                    String path = row.text("path");
+                    boolean isSearchable =
+                            ObjectFile.hasObjects(path)
+                                    || EntryFile.at(path)
+                                            .filter(it -> it != EntryFile.MEMBERS)
+                                            .isPresent();
+                    boolean isOfSubject =
+                            directory.isEmpty()
+                                    || path.startsWith(directory + "/")
+                                    || isFormerName(path);
+                    if (isSearchable && isOfSubject && query.filter().path().test(path)) {
+                        changes.add(row.number("id"));
+                        paths.add(path);
+                    }
+                    return true;
                 },
                 values.toArray());
     }

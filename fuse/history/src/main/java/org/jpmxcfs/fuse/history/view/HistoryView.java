@@ -325,6 +325,18 @@ public final class HistoryView implements AutoCloseable {
         return changes;
     }
 
+    /** A sentence on the changes that a search cannot look into; empty if there are none. */
+    public Optional<String> unsearched(ChangeQuery query) throws IOException {
+        return ChangeSearch.unsearched(database, query);
+    }
+
+    /** The number of changes that have one of these entries as a step. */
+    public long countChangesAt(List<Long> entries) throws IOException {
+        return database.number(
+                "SELECT count(DISTINCT change) FROM steps WHERE entry IN (SELECT value FROM json_each(?))",
+                entries.toString());
+    }
+
     /** The expander for the changes that a query finds. */
     public Expander expander(ChangeQuery query) throws IOException {
         return new ChangeSearch(database, query)::expand;

@@ -8,7 +8,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 17;
+    static final int FORMAT = 18;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -60,6 +60,7 @@ final class ViewSchema {
                 is_opaque INTEGER, uid_was TEXT, uid_now TEXT, PRIMARY KEY (change, path)) WITHOUT ROWID;
             CREATE INDEX files_by_path ON files (path);
             CREATE INDEX files_by_guest ON files (guest) WHERE guest != 0;
+            CREATE INDEX opaque_files ON files (change) WHERE is_opaque;
 
             -- A row for each life of a guest, and one for each other name that an object ever had.
             -- A file with entries is one object of the kind "file", which only changes show.

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -68,6 +69,8 @@ class RedactionSearchTest {
         assertEquals(2, found.versionCount());
         assertEquals(first - 1, found.firstIndex());
         assertEquals(first + 2, found.lastIndex());
+        assertTrue(found.entries().containsAll(List.of(first, first + 3, first + 6)));
+        assertEquals(first + 6, Collections.max(found.entries()));
         assertEquals(
                 List.of(8, 8),
                 found.redaction().writes().stream().map(Redaction.Write::length).toList());
