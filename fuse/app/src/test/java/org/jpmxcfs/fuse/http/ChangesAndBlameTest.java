@@ -129,12 +129,18 @@ class ChangesAndBlameTest {
 
     @Test
     void shouldRefuseSecondsSince1970WithTheWayToWriteThem() throws Exception {
-        for (String question :
-                List.of("changes?since", "changes?until", "history?since", "blame?guest=db&at")) {
+        for (String question : List.of("changes?since", "history?since", "blame?guest=db&at")) {
             var answer = client.get("/api/v1/" + question + "=1732287600");
 
             assertEquals(400, answer.statusCode(), question);
             assertTrue(answer.body().contains("@1732287600"), answer::body);
+        }
+    }
+
+    @Test
+    void shouldTakeAnEndBeyondTheHistoryForNoLimit() throws Exception {
+        for (String route : List.of("/changes", "/history")) {
+            assertEquals(client.json(route), client.json(route + "?until=999999999"));
         }
     }
 

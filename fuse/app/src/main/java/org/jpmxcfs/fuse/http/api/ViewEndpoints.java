@@ -85,7 +85,7 @@ record ViewEndpoints(ApiContext context) {
     private static WebResponse blame(ApiRequest request, HistoryReader history) throws IOException {
         String path = request.path();
         HistoryView view = history.view();
-        OptionalLong index = view.changeAt(history.resolve(request.moment("at")));
+        OptionalLong index = view.changeAt(history.bound(request.moment("at")));
         Optional<Subject> guest = guest(request, view, index);
         if (guest.isEmpty() && path.isEmpty()) {
             throw Problem.of(400, "give a guest or a path");

@@ -97,9 +97,8 @@ public final class HistoryReader implements AutoCloseable {
     }
 
     /**
-     * As {@link #resolve}, for the start of a selection, or the end of one that is undone. A number
-     * beyond the journal is refused: it is mostly meant as a time, and would select nothing or
-     * everything.
+     * As {@link #resolve}, for a moment that cannot mean "no limit". A number beyond the journal is
+     * refused: it is mostly meant as a time, and would select nothing or everything.
      */
     public Optional<Moment> bound(Optional<Moment> moment) throws IOException {
         long number = moment.map(Moment::asIndex).orElse(OptionalLong.empty()).orElse(0);
