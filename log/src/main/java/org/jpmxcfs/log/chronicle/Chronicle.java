@@ -1,11 +1,13 @@
 package org.jpmxcfs.log.chronicle;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.core.Jvm;
 import net.openhft.chronicle.core.Memory;
 import net.openhft.chronicle.core.OS;
@@ -44,9 +46,15 @@ final class Chronicle {
 
     private Chronicle() {}
 
-    /** Creates an empty queue. It keeps the space of the metadata, for a full disk. */
-    static SingleChronicleQueue create(Path directory, TimeProvider time) throws IOException {
-        JournalDirectory.createDirectory(directory);
+    /** Native memory for any thread, one at a time. */
+    static Bytes<ByteBuffer> buffer(int capacity) {
+        Bytes<ByteBuffer> bytes = Bytes.elasticByteBuffer(capacity, capacity);
+        bytes.singleThreadedCheckDisabled(true);
+        return bytes;
+    }
+
+    /** Empties the directory of a queue. It keeps the space of the metadata, for a full disk. */
+    static void clear(Path directory) throws IOException {
         Path metadata = directory.resolve(JournalDirectory.METADATA);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
@@ -55,6 +63,11 @@ final class Chronicle {
                 }
             }
         }
+    }
+
+    /** Creates an empty queue in a directory that was cleared. */
+    static SingleChronicleQueue create(Path directory, TimeProvider time) throws IOException {
+        Path metadata = directory.resolve(JournalDirectory.METADATA);
         try (FileChannel channel =
                 JournalDirectory.open(
                         metadata, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

@@ -13,6 +13,7 @@ import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
+import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.EntryLookup;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.Journal;
@@ -48,6 +49,7 @@ public final class ChronicleJournal implements Journal {
     private final GroupSync sync;
     private final SegmentStore segments;
     private final long foundBytes; // size of the newest segment when the journal was opened
+    private Path unclosed; // that segment while it lacks its closing mark; otherwise null
     private volatile SegmentStart.Boot boot;
     private volatile long lastIndex;
     private volatile Ballot ballot;
@@ -75,6 +77,11 @@ public final class ChronicleJournal implements Journal {
         this.committedIndex = found.records.committedIndex;
         this.foundBytes =
                 found.newest == null ? 0 : JournalDirectory.closedBytes(found.newest.offset());
+        if (found.newest != null && found.newest.end() != SegmentScan.End.CLOSED) {
+            unclosed = table.newest().file();
+            DurableFiles.sync(
+                    unclosed); // its entries count as synced, also without space for the mark
+        }
         this.writer = new SegmentWriter(config.directory(), newestCycle);
         this.frame = writer.frame;
         this.sync = new GroupSync(config, writer, this::lastIndex);
@@ -96,26 +103,27 @@ public final class ChronicleJournal implements Journal {
         }
         ChronicleJournal journal;
         try {
-            closeNewest(found);
+            if (found.unfinished != null) {
+                Files.delete(found.unfinished);
+            }
             found.starts.update(directory, found.segments);
             journal = new ChronicleJournal(config, clock, found);
         } catch (IOException e) {
             throw IoErrors.notWritten("cannot prepare the journal " + directory, directory, e);
-        } catch (Exception e) { // Chronicle does not declare what it throws
-            throw new JournalException(
-                    Reason.DAMAGED, "the queue in " + directory + " cannot be opened: " + e, e);
         }
         journal.start();
         return journal;
     }
 
-    private static void closeNewest(JournalScan found) throws IOException {
-        if (found.unfinished != null) {
-            Files.delete(found.unfinished);
-        }
-        if (found.newest != null && found.newest.end() != SegmentScan.End.CLOSED) {
-            Segment newest = found.segments.get(found.segments.size() - 1);
-            SegmentFile.close(newest.file(), found.newest.offset());
+    /** Closes the last segment of the previous run. With copy-on-write, that needs space. */
+    private void closeFound() throws JournalException {
+        try {
+            if (unclosed != null && Files.exists(unclosed)) {
+                SegmentFile.close(unclosed, foundBytes - JournalDirectory.CLOSE_MARK_BYTES);
+            }
+            unclosed = null;
+        } catch (IOException e) {
+            throw IoErrors.notWritten("cannot close " + unclosed, config.directory(), e);
         }
     }
 
@@ -278,7 +286,7 @@ public final class ChronicleJournal implements Journal {
             try {
                 continueInNewSegment();
             } catch (JournalException e) {
-                if (!isUsable || e.reason() != Reason.FULL) {
+                if (!isUsable || writer.file() == null || e.reason() != Reason.FULL) {
                     throw e;
                 } // otherwise the newest segment may still have space
             }
@@ -335,6 +343,7 @@ public final class ChronicleJournal implements Journal {
     private void beginSegment(long firstIndex, boolean isRestart) throws JournalException {
         placeCheck.run();
         awaitFiles();
+        closeFound();
         Segment segment = nextSegment(firstIndex, isRestart);
         int length = codec.encodeStart(segment.start(), frame);
         SegmentFile file = writer.create(segment.file(), length);
@@ -344,6 +353,9 @@ public final class ChronicleJournal implements Journal {
                     try {
                         writer.begin(file, segment.cycle(), length);
                         Files.deleteIfExists(config.directory().resolve(JournalDirectory.REPAIRED));
+                    } catch (JournalException fullOrFailed) {
+                        isSegmentEnded = true; // it is still due
+                        throw fullOrFailed;
                     } catch (Exception | InternalError e) {
                         throw writer.fail("beginning " + segment.file(), e);
                     }
@@ -371,7 +383,7 @@ public final class ChronicleJournal implements Journal {
                         number,
                         firstIndex,
                         isRestart,
-                        writer.file() != null
+                        writer.position() > 0
                                 ? JournalDirectory.closedBytes(writer.position())
                                 : foundBytes,
                         now,
@@ -583,7 +595,7 @@ public final class ChronicleJournal implements Journal {
         try {
             sync.task.stop();
             if (writer.file() != null && writer.failure().isEmpty()) {
-                writer.appendReserved(codec.encodeStopped(lastIndex, frame));
+                writer.appendLast(codec.encodeStopped(lastIndex, frame));
                 sync.syncRecords();
             }
         } finally {

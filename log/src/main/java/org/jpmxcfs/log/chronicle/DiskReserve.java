@@ -1,10 +1,12 @@
 package org.jpmxcfs.log.chronicle;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.SplittableRandom;
 import org.jpmxcfs.log.util.DiskSpace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,8 @@ final class DiskReserve {
 
     /** Enough for the files of a start. */
     private static final long START_BYTES = BYTES / 4;
+
+    private static final int PIECE_BYTES = 64 << 10;
 
     private final Path file;
 
@@ -63,7 +67,12 @@ final class DiskReserve {
         try (FileChannel channel =
                 JournalDirectory.open(
                         file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            SegmentFile.allocate(file, channel, 0, bytes, bytes);
+            // Zeros would take no space on a file system that compresses.
+            SplittableRandom random = new SplittableRandom();
+            ByteBuffer noise = ByteBuffer.allocate(PIECE_BYTES);
+            for (long written = 0; written < bytes; written += channel.write(noise.clear())) {
+                random.nextBytes(noise.array());
+            }
             return true;
         } catch (IOException e) {
             LOG.debug("{} bytes could not be set aside", bytes, e);

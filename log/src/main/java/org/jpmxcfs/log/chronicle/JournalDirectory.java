@@ -229,7 +229,8 @@ final class JournalDirectory {
                 DurableFiles.sync(directory.toAbsolutePath().getParent());
             }
         } catch (IOException e) {
-            throw IoErrors.failed("cannot make the journal directory " + directory, e);
+            throw IoErrors.notWritten(
+                    "cannot make the journal directory " + directory, directory, e);
         }
     }
 

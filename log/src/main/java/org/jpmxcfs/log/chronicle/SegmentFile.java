@@ -20,13 +20,15 @@ import net.openhft.posix.PosixAPI;
 import net.openhft.posix.PosixRuntimeException;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 
 /**
- * A file that Chronicle writes through mapped memory: its disk space and its syncs. One thread
- * allocates space, and one at a time does everything else.
+ * The file of the newest segment: its disk space and its syncs. One thread allocates space or
+ * appends, and one at a time does everything else.
  *
- * <p>Space is allocated before the memory is written. On a full disk, a store into a hole of a
- * sparse file raises a signal that the virtual machine may not survive.
+ * <p>If Chronicle writes the file through mapped memory, space is allocated before. On a full disk,
+ * a store into a hole of a sparse file raises a signal that the virtual machine may not survive. A
+ * plain file grows with each record.
  *
  * <p>A sync covers only the newest part. Each append also changes hints for readers in the header
  * and the indexes of the file; syncing those pages would double the disk writes of a small change,
@@ -57,7 +59,8 @@ final class SegmentFile {
 
     private Path path;
     private final FileChannel channel;
-    private long address; // mapped for syncs; 0 if the system has no such call
+    private PlainAppender plain; // null if Chronicle writes the file
+    private long address; // mapped for syncs; 0 for a plain file, or without such a call
     private volatile long allocatedTo;
     private volatile long syncedTo;
     private volatile boolean isCopied;
@@ -73,16 +76,32 @@ final class SegmentFile {
     // --- disk space -----------------------------------------------------------------------------
 
     static SegmentFile create(Path path, long bytes) throws IOException {
-        FileChannel channel = JournalDirectory.open(path, CREATE_NEW, READ, WRITE);
+        SegmentFile file = createEmpty(path);
         try {
-            SegmentFile file = new SegmentFile(path, channel);
             file.allocate(0, bytes, AHEAD_BYTES);
             return file;
         } catch (IOException e) {
-            channel.close();
-            Files.delete(path);
+            file.discard();
             throw e;
         }
+    }
+
+    /** Creates a file that is written by {@link #append}, with its first record. */
+    static SegmentFile createPlain(Path path, ByteBuffer record, int length) throws IOException {
+        SegmentFile file = createEmpty(path);
+        try {
+            file.plain = new PlainAppender(path, JournalDirectory.ROLL_CYCLE);
+            file.append(record, length);
+            return file;
+        } catch (IOException e) {
+            file.discard();
+            throw e;
+        }
+    }
+
+    private static SegmentFile createEmpty(Path path) throws IOException {
+        Files.deleteIfExists(path); // a full disk may have refused that to an earlier attempt
+        return new SegmentFile(path, JournalDirectory.open(path, CREATE_NEW, READ, WRITE));
     }
 
     long allocatedTo() {
@@ -168,18 +187,43 @@ final class SegmentFile {
         }
     }
 
-    /** Syncs the whole file and moves it to {@code directory}. */
-    void publish(Path directory, long position) throws IOException {
+    /**
+     * Appends a record to a plain file, and returns its end. After a failure there is no record.
+     */
+    long append(ByteBuffer record, int length) throws IOException {
+        plain.append(record, length);
+        allocatedTo = plain.position();
+        return allocatedTo;
+    }
+
+    /** Appends the closing mark to a plain file. */
+    void appendEnd() throws IOException {
+        plain.appendEnd();
+    }
+
+    /**
+     * Syncs the whole file and names it in {@code directory}. After a failure it has no name there.
+     */
+    void link(Path directory, long position) throws IOException {
         channel.force(false);
         try (Descriptor file = new Descriptor(path)) {
-            address = file.map();
+            address = plain == null ? file.map() : 0;
         } catch (PosixRuntimeException | UnsatisfiedLinkError unsupported) {
             address = 0;
         }
         syncedTo = position;
+        // Unlike a move, it never replaces a file.
+        Files.createLink(directory.resolve(path.getFileName()), path);
+    }
+
+    /** Makes the name that {@link #link} has given durable, and the only one. */
+    void publish(Path directory) throws IOException {
         Path name = directory.resolve(path.getFileName());
-        Files.createLink(name, path); // unlike a move, it never replaces a file
-        Files.delete(path);
+        try {
+            Files.delete(path);
+        } catch (IOException e) {
+            SystemError.requireDiskFull(e); // the next start deletes that name
+        }
         DurableFiles.sync(directory);
         path = name;
         identity = FileIdentity.of(name);
@@ -195,8 +239,10 @@ final class SegmentFile {
             channel.force(false);
         } else {
             PosixAPI posix = PosixAPI.posix();
-            if (posix.msync(address + from, position - from, MSyncFlag.MS_SYNC) != 0) {
-                throw new IOException(posix.lastErrorStr());
+            int result = posix.msync(address + from, position - from, MSyncFlag.MS_SYNC);
+            if (result != 0) {
+                // OpenZFS returns the error as a positive number, for which errno is not set.
+                throw new IOException(posix.strerror(result > 0 ? result : posix.lastError()));
             }
         }
         syncedTo = position;
@@ -246,7 +292,7 @@ final class SegmentFile {
         }
     }
 
-    /** Ends a file that Chronicle has closed with a mark at {@code end}, and syncs it. */
+    /** Ends a file that is closed with a mark at {@code end}, and syncs it. */
     void finish(long end) throws IOException {
         channel.truncate(end);
         channel.force(false);
@@ -256,9 +302,18 @@ final class SegmentFile {
         close(end);
     }
 
+    /** Closes and deletes a file that was not published. */
+    void discard() throws IOException {
+        close(Long.MAX_VALUE); // not truncated, as Chronicle may still have it mapped
+        Files.delete(path);
+    }
+
     /** Frees the space behind {@code end} and closes the file. */
     void close(long end) throws IOException {
         try (channel) {
+            if (plain != null) {
+                plain.close();
+            }
             if (address != 0) {
                 PosixAPI.posix().munmap(address, MAPPED_BYTES);
                 address = 0;

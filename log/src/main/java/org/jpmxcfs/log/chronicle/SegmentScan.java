@@ -59,6 +59,7 @@ final class SegmentScan implements AutoCloseable {
     private long windowAt;
     private int readBytes; // of the next read
     private long offset;
+    private boolean isAtFileEnd; // when it was read last; it may have grown since
     private long recordOffset; // of the document of the last record
 
     private SegmentScan(SegmentBytes bytes, long offset) {
@@ -154,6 +155,7 @@ final class SegmentScan implements AutoCloseable {
     }
 
     private ByteBuffer loaded() throws IOException {
+        isAtFileEnd = false;
         while (load(offset, WORD_BYTES)) {
             int word = wordAt(offset);
             int length = word & LENGTH_MASK;
@@ -173,6 +175,7 @@ final class SegmentScan implements AutoCloseable {
                 return record;
             }
         }
+        isAtFileEnd = true;
         return null;
     }
 
@@ -200,7 +203,7 @@ final class SegmentScan implements AutoCloseable {
 
     /** Whether {@link #next} has found a record that is not intact. */
     boolean isBroken() throws IOException {
-        return load(offset, WORD_BYTES) && isComplete(wordAt(offset));
+        return !isAtFileEnd && load(offset, WORD_BYTES) && isComplete(wordAt(offset));
     }
 
     /** Position after the last good document. */
@@ -239,7 +242,7 @@ final class SegmentScan implements AutoCloseable {
 
     /** Finds out why there is no next record, and whether intact records follow. */
     Found end() throws IOException {
-        if (!load(offset, WORD_BYTES)) {
+        if (isAtFileEnd || !load(offset, WORD_BYTES)) {
             return new Found(End.OPEN, offset, Long.MIN_VALUE);
         }
         int word = wordAt(offset);
@@ -248,8 +251,9 @@ final class SegmentScan implements AutoCloseable {
         }
         // Chronicle writes the length word last, so a writer that died may have left a whole record
         // without it. That record was never acknowledged, so it does not indicate a gap.
-        long next = offset + WORD_BYTES + (word == CLOSE ? 0 : intactLength(offset + WORD_BYTES));
-        long newestIndexAfter = newestIndexAfter(next);
+        // Nor does one that an active writer completes only now.
+        int skipped = word == CLOSE ? 0 : Math.max(WORD_BYTES, intactLength(offset + WORD_BYTES));
+        long newestIndexAfter = newestIndexAfter(offset + WORD_BYTES + skipped);
         if (newestIndexAfter != Long.MIN_VALUE) {
             long end = offset;
             boolean isWritten = next() != null; // meanwhile, by a writer that is active

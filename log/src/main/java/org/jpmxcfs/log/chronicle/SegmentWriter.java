@@ -13,6 +13,7 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
+import org.jpmxcfs.log.util.DiskSpace;
 import org.jpmxcfs.log.util.FailureText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,10 @@ import org.slf4j.LoggerFactory;
  * Appends records to the newest segment, syncs it and begins the next one.
  *
  * <p>The first failure of the storage is final: the kernel may have discarded data that it could
- * not write, so no change may be acknowledged afterwards.
+ * not write, so no change may be acknowledged afterwards. A full disk must therefore show before a
+ * record counts. Chronicle's appender gets space that is allocated in advance; with copy-on-write
+ * there is no such space, and records are {@linkplain org.jpmxcfs.log.chronicle.plain written by
+ * system calls}.
  *
  * <p>One thread at a time appends and begins segments. Another one may {@link #sync} and {@link
  * #preparePages} meanwhile, but not while a segment begins.
@@ -45,31 +49,28 @@ final class SegmentWriter {
     private final Path queueDirectory;
     private final DiskReserve reserve;
     private final AtomicLong clock; // the time that Chronicle sees
-    private final SingleChronicleQueue queue;
-    private final ExcerptAppender appender;
+    private final boolean isPlain;
+    private SingleChronicleQueue queue; // null for plain files, and until a segment is created
+    private ExcerptAppender appender;
     private final Bytes<ByteBuffer> frameBytes;
     final ByteBuffer frame; // the same, where the next record is encoded from 0 on
     private final MappedPages pages = new MappedPages();
     final LongAdder writtenBytes = new LongAdder();
     private long allocatedBytes; // for all segments since the journal was opened
-    private volatile SegmentFile file; // null before the first segment
+    private volatile SegmentFile file; // null while no segment is open
     private volatile String failure; // null while there is none
 
     // Read by a sync after the index of the last entry, which is written after it.
     private long position;
     private long positionAddress; // in Chronicle's mapping
 
-    SegmentWriter(Path directory, int cycle) throws IOException {
+    SegmentWriter(Path directory, int cycle) {
         this.directory = directory;
+        this.isPlain = DiskSpace.isCopyOnWrite(directory);
         this.clock = new AtomicLong(JournalDirectory.timeOf(cycle));
         this.queueDirectory = directory.resolve(JournalDirectory.QUEUE);
         this.reserve = new DiskReserve(queueDirectory);
-        this.queue = Chronicle.create(queueDirectory, clock::get);
-        this.appender = queue.createAppender();
-        appender.singleThreadedCheckDisabled(true);
-        int capacity = RecordCodec.RECORD_BYTES_MAX;
-        frameBytes = Bytes.elasticByteBuffer(capacity, capacity);
-        frameBytes.singleThreadedCheckDisabled(true);
+        frameBytes = Chronicle.buffer(RecordCodec.RECORD_BYTES_MAX);
         frame = frameBytes.underlyingObject().order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -86,7 +87,8 @@ final class SegmentWriter {
     }
 
     long unsyncedBytes() {
-        return file == null ? 0 : position - file.syncedTo();
+        SegmentFile present = file;
+        return present == null ? 0 : position - present.syncedTo();
     }
 
     // --- failures -------------------------------------------------------------------------------
@@ -105,6 +107,11 @@ final class SegmentWriter {
         return new JournalException(Reason.FAILED, failure, cause);
     }
 
+    /** The exception for a write that has left the journal as it was. */
+    private JournalException refusal(String doing, IOException cause) {
+        return SystemError.isDiskFull(cause) ? IoErrors.full(directory, cause) : fail(doing, cause);
+    }
+
     void requireNoFailure() throws JournalException {
         String failed = failure;
         if (failed != null) {
@@ -120,17 +127,45 @@ final class SegmentWriter {
 
     /** Appends the first bytes of the frame; {@code FULL} if there is no space for them. */
     void append(int length) throws JournalException {
+        try {
+            try {
+                append(length, SegmentFile.AHEAD_BYTES);
+            } catch (IOException e) {
+                if (failure != null || !SystemError.isDiskFull(e) || !reserve.release()) {
+                    throw e;
+                }
+                LOG.warn(
+                        "{}: the disk is full; the space reserved for changes is released",
+                        directory);
+                // All at once, before another program takes it.
+                append(length, DiskReserve.BYTES - RESERVE_LOSS_BYTES);
+            }
+        } catch (JournalException e) {
+            throw e;
+        } catch (IOException e) {
+            throw refusal(isPlain ? "appending" : "allocating space", e);
+        }
+    }
+
+    private void append(int length, long aheadBytes) throws IOException {
+        if (isPlain) {
+            long start = position;
+            position = file.append(frame, length);
+            allocatedBytes += wholeSteps(position) - wholeSteps(start);
+            return;
+        }
         long needed = position + length + SLACK_BYTES + RESERVE_BYTES;
         if (needed > file.allocatedTo()) {
-            try {
-                allocated(allocate(position + length, needed));
-            } catch (IOException e) {
-                throw SystemError.isDiskFull(e)
-                        ? IoErrors.full(directory, e)
-                        : fail("allocating space", e);
-            }
+            allocated(file.allocate(position + length, needed, aheadBytes));
         }
-        appendReserved(length);
+        appendMapped(length);
+    }
+
+    /**
+     * A plain file counts in the steps of a mapped one, as each step causes a check of the space.
+     */
+    private static long wholeSteps(long bytes) {
+        return bytes - bytes % SegmentFile.AHEAD_BYTES;
     }
 
     private void allocated(long bytes) {
@@ -138,21 +173,23 @@ final class SegmentWriter {
         writtenBytes.add(bytes);
     }
 
-    private long allocate(long filledTo, long needed) throws IOException {
+    /**
+     * Appends the small record that ends the run. A mapped file always has space for it. If a plain
+     * file has none, the journal ends as after a kill.
+     */
+    void appendLast(int length) throws JournalException {
+        if (!isPlain) {
+            appendMapped(length);
+            return;
+        }
         try {
-            return file.allocate(filledTo, needed, SegmentFile.AHEAD_BYTES);
-        } catch (IOException e) {
-            if (!SystemError.isDiskFull(e) || !reserve.release()) {
-                throw e;
-            }
-            LOG.warn("{}: the disk is full; changes use reserved space for a while", directory);
-            // All at once, before another program takes it.
-            return file.allocate(filledTo, needed, DiskReserve.BYTES - RESERVE_LOSS_BYTES);
+            append(length);
+        } catch (JournalException full) {
+            requireNoFailure();
         }
     }
 
-    /** Appends a small record that ends the run, for which space is always kept free. */
-    void appendReserved(int length) throws JournalException {
+    private void appendMapped(int length) throws JournalException {
         try {
             if (length >= LARGE_BYTES) {
                 write(length);
@@ -208,54 +245,111 @@ final class SegmentWriter {
     }
 
     void preparePages() {
-        pages.prepare(position, positionAddress, file.allocatedTo());
+        if (!isPlain && file != null) {
+            pages.prepare(position, positionAddress, file.allocatedTo());
+        }
     }
 
     // --- segments -------------------------------------------------------------------------------
 
-    /** Creates the next segment with space for its first record; it begins later. */
+    /** Creates the next segment for the frame as its first record; it begins later. */
     SegmentFile create(Path path, int length) throws JournalException {
         JournalDirectory.createDirectory(queueDirectory); // it may have been deleted
+        Path unpublished = queueDirectory.resolve(path.getFileName());
         try {
-            return SegmentFile.create(
-                    queueDirectory.resolve(path.getFileName()),
-                    length + 2 * SLACK_BYTES + RESERVE_BYTES);
+            if (file == null && queue == null) {
+                openQueue();
+            }
+            return isPlain
+                    ? SegmentFile.createPlain(unpublished, frame, length)
+                    : SegmentFile.create(unpublished, length + 2 * SLACK_BYTES + RESERVE_BYTES);
         } catch (IOException e) {
-            throw SystemError.isDiskFull(e)
-                    ? IoErrors.full(directory, e)
-                    : fail("creating " + path, e);
+            throw refusal("creating " + path, e);
+        } catch (Exception | InternalError e) {
+            throw fail("creating " + path, e);
         }
     }
 
-    /** Begins a segment with the frame. Both segments are on stable storage then. */
-    void begin(SegmentFile next, int cycle, int length) throws IOException {
-        // Chronicle begins a file when its clock reaches the next cycle, and closes the previous.
-        clock.set(JournalDirectory.timeOf(cycle));
-        long end = position;
-        pages.segmentBegun();
-        store(length);
-        SegmentFile previous = file;
-        file = next;
-        if (previous != null) {
-            previous.finish(JournalDirectory.closedBytes(end));
+    private void openQueue() throws IOException {
+        Chronicle.clear(queueDirectory);
+        if (!isPlain) {
+            queue = Chronicle.create(queueDirectory, clock::get);
+            appender = queue.createAppender();
+            appender.singleThreadedCheckDisabled(true);
         }
-        next.publish(directory, position);
+    }
+
+    /**
+     * Begins a segment with the frame. Both segments are on stable storage then. After {@code FULL}
+     * there is no new segment, and the previous one may have ended.
+     */
+    void begin(SegmentFile next, int cycle, int length) throws IOException {
+        long end = position;
+        if (!isPlain) {
+            // Chronicle begins a file when its clock reaches the next cycle, and closes the
+            // previous.
+            clock.set(JournalDirectory.timeOf(cycle));
+            pages.segmentBegun();
+            store(length);
+        } else if (file != null) {
+            try {
+                file.appendEnd();
+            } catch (IOException e) {
+                throw abandon(next, e);
+            }
+        }
+        if (file != null) {
+            file.finish(JournalDirectory.closedBytes(end));
+        }
+        long start = isPlain ? next.allocatedTo() : position;
+        try {
+            next.link(directory, start);
+        } catch (IOException e) {
+            file = null;
+            position = end;
+            closeQueue();
+            throw abandon(next, e);
+        }
+        file = next;
+        position = start;
+        next.publish(directory);
         allocated(next.allocatedTo());
         reserve.fill();
         pages.synced(position, 0);
     }
 
+    private JournalException abandon(SegmentFile next, IOException cause) {
+        try {
+            next.discard();
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+        return refusal("beginning a segment", cause);
+    }
+
+    private void closeQueue() {
+        if (queue != null) {
+            if (appender != null) {
+                appender.close();
+            }
+            queue.close();
+            queue = null;
+        }
+    }
+
     void close() throws JournalException {
         try {
-            appender.close();
-            queue.close();
+            closeQueue();
             frameBytes.releaseLast();
             if (file != null) {
                 file.close(position);
             }
             reserve.fillForStart();
         } catch (IOException e) {
-            throw fail("closing", e);
+            // All records are synced; only what follows them may not have been cut off.
+            if (!SystemError.isDiskFull(e)) {
+                throw fail("closing", e);
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.jpmxcfs.log.chronicle;
 
+import java.io.IOException;
 import net.openhft.posix.PosixAPI;
 
 /**
@@ -31,5 +32,12 @@ public enum SystemError {
     /** Whether a file system had no space, or none within a quota. */
     public static boolean isDiskFull(Throwable failure) {
         return ENOSPC.isReasonOf(failure) || EDQUOT.isReasonOf(failure);
+    }
+
+    /** Throws a failure again, unless its reason is a full disk. */
+    public static void requireDiskFull(IOException failure) throws IOException {
+        if (!isDiskFull(failure)) {
+            throw failure;
+        }
     }
 }

@@ -4,7 +4,8 @@
  * <p>A journal is a directory of segments, one Chronicle cycle file each. A segment begins with a
  * start record, which names the journal and the index at which it continues. A start at an earlier
  * index than the end of the previous segment truncates the entries in between. Chronicle's appender
- * writes the bytes; checksums, indexes, space, syncs and reading are handled here.
+ * writes the bytes, or {@code PlainAppender} with copy-on-write; checksums, indexes, space, syncs
+ * and reading are handled here.
  *
  * <p>{@code ChronicleJournal} is the writer's side: {@code SegmentWriter} appends to the newest
  * segment, {@code GroupSync} decides when it is synced, and {@code SegmentStore} keeps, compresses

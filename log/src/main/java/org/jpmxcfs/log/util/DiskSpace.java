@@ -1,12 +1,14 @@
 package org.jpmxcfs.log.util;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import org.jpmxcfs.log.DurableFiles;
 
 /** The free space of a disk. */
@@ -17,6 +19,9 @@ public final class DiskSpace {
     private static final long EXT4_OWN_BYTES_MAX = 16 << 20;
     private static final int EXT4_OWN_PART = 50;
 
+    private static final Path MOUNTS = Path.of("/proc/self/mounts");
+    private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs");
+
     private DiskSpace() {}
 
     /**
@@ -24,16 +29,47 @@ public final class DiskSpace {
      * includes the blocks that ext4 reserves for it, which df(1) does not show as available.
      */
     public static long freeBytes(Path directory) {
+        File disk = directory.toFile();
+        long usable = disk.getUsableSpace();
+        if (!IS_ROOT || !fileSystem(directory).startsWith("ext")) {
+            return usable;
+        }
+        long own = Math.min(EXT4_OWN_BYTES_MAX, disk.getTotalSpace() / EXT4_OWN_PART);
+        return Math.max(usable, disk.getFreeSpace() - own);
+    }
+
+    /**
+     * Whether a directory's file system never overwrites in place. Then every write needs free
+     * space, and a deletion frees space late, or not at all while a snapshot holds the file.
+     */
+    public static boolean isCopyOnWrite(Path directory) {
+        return COPY_ON_WRITE.contains(fileSystem(directory));
+    }
+
+    /**
+     * The type of a directory's file system; empty if unknown, as for the root of a chroot. Of two
+     * mounts at one place, the JDK's {@code FileStore} would name the hidden one.
+     */
+    private static String fileSystem(Path directory) {
         try {
-            FileStore disk = Files.getFileStore(directory);
-            long usable = disk.getUsableSpace();
-            if (!IS_ROOT || !disk.type().startsWith("ext")) {
-                return usable;
+            String path = (directory.toRealPath() + "/").replace(" ", "\\040");
+            String table = new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8);
+            String nearest = "";
+            String type = "";
+            for (String line : table.split("\n", -1)) {
+                String[] fields = line.split(" ", 4); // source, mount point, type, options
+                if (fields.length < 4) {
+                    continue;
+                }
+                String point = fields[1].equals("/") ? "/" : fields[1] + "/";
+                if (path.startsWith(point) && point.length() >= nearest.length()) {
+                    nearest = point;
+                    type = fields[2];
+                }
             }
-            long own = Math.min(EXT4_OWN_BYTES_MAX, disk.getTotalSpace() / EXT4_OWN_PART);
-            return Math.max(usable, disk.getUnallocatedSpace() - own);
-        } catch (IOException notListed) { // the table of mounts lacks the root of a chroot
-            return directory.toFile().getUsableSpace();
+            return type;
+        } catch (IOException unknown) {
+            return "";
         }
     }
 

@@ -1,6 +1,7 @@
 package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,6 +149,68 @@ class FullDiskTest {
             // then
             assertTrue(entries.size() >= 8, entries.size() + " fitted");
             assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldGoOnAfterThereWasNoSpaceForTheNameOfASegment() throws Exception {
+        assertTrue(run("mount", "-o", "remount,nr_inodes=20", disk.toString()));
+        List<Entry> entries;
+        try (ChronicleJournal journal = open()) {
+            // given: tmpfs counts each name, and has one left for the file but none for its link
+            entries = Samples.append(journal, 10);
+            assertThrows(
+                    IOException.class,
+                    () -> {
+                        for (int i = 0; i < 20; i++) {
+                            Files.createFile(disk.resolve("name" + i));
+                        }
+                    });
+            Files.delete(disk.resolve("name0"));
+            // when
+            journal.endSegment();
+            assertFull(() -> Samples.append(journal, 1));
+            Files.delete(disk.resolve("name1"));
+            // then
+            entries.addAll(Samples.append(journal, 10));
+        }
+        Files.delete(disk.resolve("name2"));
+        try (ChronicleJournal journal = open()) {
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldLeaveNoPartOfARecordInAPlainFile() throws Exception {
+        Path file = disk.resolve("plain");
+        ByteBuffer content = ByteBuffer.allocate(100_000);
+        try (PlainAppender plain = new PlainAppender(file, JournalDirectory.ROLL_CYCLE)) {
+            // given
+            long start = plain.position();
+            fill(disk.resolve("ballast"));
+            // when
+            assertThrows(IOException.class, () -> plain.append(content, content.capacity()));
+            // then
+            assertTrue(Files.size(file) > start, "a part was written");
+            assertEquals(SegmentScan.End.OPEN, SegmentScan.first(file).found().end());
+            plain.appendEnd();
+            assertEquals(JournalDirectory.closedBytes(start), Files.size(file));
+            assertTrue(SegmentScan.looksClosed(file));
+        }
+    }
+
+    @Test
+    void shouldReportTheErrorOfANativeCall() throws Exception {
+        // given: a channel that cannot write, so that only fallocate(2) finds the disk full
+        Path file = Files.createFile(disk.resolve("file"));
+        try (FileChannel channel = FileChannel.open(file)) {
+            // when
+            IOException full =
+                    assertThrows(
+                            IOException.class,
+                            () -> SegmentFile.allocate(file, channel, 0, 0, 1 << 30));
+            // then
+            assertTrue(SystemError.isDiskFull(full), full::toString);
         }
     }
 

@@ -1,6 +1,8 @@
 package org.jpmxcfs.log.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.ZipEntry;
@@ -19,6 +22,7 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +107,49 @@ class RecordedJournalTest {
         }
         // then
         assertEquals(entries, readWithTailer());
+    }
+
+    @Test
+    void shouldWritePlainFilesThatChroniclesTailerReads() throws Exception {
+        // given
+        unpack("entries-1");
+        List<Entry> entries = readWithTailer();
+        // when
+        for (Path segment : JournalDirectory.list(directory)) {
+            Path copy = temp.resolve("copy");
+            try (SegmentScan scan = SegmentScan.open(segment, 0);
+                    PlainAppender plain = new PlainAppender(copy, JournalDirectory.ROLL_CYCLE)) {
+                for (ByteBuffer record = scan.next(); record != null; record = scan.next()) {
+                    plain.append(record, record.limit());
+                }
+                plain.appendEnd();
+            }
+            Files.move(copy, segment, StandardCopyOption.REPLACE_EXISTING);
+        }
+        // then
+        assertEquals(entries, readWithTailer());
+        try (ChronicleJournal journal = open()) {
+            assertEquals(entries, Samples.readAll(journal.reader(1)));
+        }
+    }
+
+    @Test
+    void shouldNotTakeARecordForDamageThatArrivesAtTheEndOfTheFile() throws Exception {
+        // given
+        unpack("entries-1");
+        Path growing = temp.resolve("growing");
+        try (SegmentScan source = SegmentScan.open(JournalDirectory.list(directory).get(0), 0);
+                PlainAppender plain = new PlainAppender(growing, JournalDirectory.ROLL_CYCLE);
+                SegmentScan scan = SegmentScan.open(growing, 0)) {
+            assertNull(scan.next());
+            // when
+            ByteBuffer record = source.next();
+            plain.append(record, record.limit());
+            // then
+            assertFalse(scan.isBroken());
+            assertEquals(SegmentScan.End.OPEN, scan.end().end());
+            assertEquals(record, scan.next());
+        }
     }
 
     /** They refuse later segments by the first record, but not those that they have begun. */
