@@ -39,7 +39,7 @@ final class ContentReader implements ContentSource, AutoCloseable {
                 throw failure(" is closed; mount again");
             }
             if (open == null) {
-                open = DatabaseReader.open(file);
+                open = connect();
             }
             return open.read(inode);
         } catch (StoreException e) {
@@ -49,6 +49,22 @@ final class ContentReader implements ContentSource, AutoCloseable {
             throw e;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /**
+     * A full disk has no space for a log. Without one there is no writer, and the store closes this
+     * reader before it opens the next.
+     */
+    private DatabaseReader connect() throws StoreException {
+        try {
+            return DatabaseReader.open(file);
+        } catch (StoreException e) {
+            if (e.reason() != Reason.FULL
+                    || DatabaseFiles.beside(file, "-wal").toFile().length() > 0) {
+                throw e;
+            }
+            return DatabaseReader.openFrozen(file);
         }
     }
 

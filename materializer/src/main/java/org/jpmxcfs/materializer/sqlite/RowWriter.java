@@ -65,12 +65,14 @@ final class RowWriter implements AutoCloseable {
 
     private final RowSum sum = new RowSum();
     private final Map<String, PreparedStatement> statements = new LinkedHashMap<>(); // in order
+    private final Path file;
     private final Connection connection;
     private final int dataVersion; // changes with each commit of another connection
     private final int pageBytes;
     private boolean isCheckpointed; // the next commit restarts the log
 
     RowWriter(Path file) throws SQLException {
+        this.file = file;
         isCheckpointed = !DatabaseFiles.hasLog(file);
         connection = SqliteConnections.writer(file);
         pageBytes = Schema.pragma(connection, "page_size");
@@ -130,6 +132,9 @@ final class RowWriter implements AutoCloseable {
         state.write(connection);
         SqliteConnections.commit(connection);
         isCheckpointed = false;
+        // The first read after a commit stores into the index. Later the disk may be too full for
+        // that.
+        Schema.pragma(connection, "data_version");
     }
 
     /** Whether another connection has committed anything since this one was opened. */
@@ -148,6 +153,7 @@ final class RowWriter implements AutoCloseable {
      * both since the log began; -1 if a reader uses an older state.
      */
     long checkpoint() throws SQLException {
+        WalSpaceCheck.requireForChange(file);
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery("PRAGMA wal_checkpoint(PASSIVE)")) {
             boolean isBusy = result.getInt(1) != 0;
@@ -157,15 +163,18 @@ final class RowWriter implements AutoCloseable {
         }
     }
 
-    /** Copies the whole log into the database and empties it, as far as readers allow. */
+    /** Copies the whole log into the database and empties it, as far as readers and space allow. */
     void emptyLog() throws SQLException {
-        Schema.pragma(connection, "wal_checkpoint(TRUNCATE)");
+        if (WalSpaceCheck.mayChangeIndex(file)) {
+            Schema.pragma(connection, "wal_checkpoint(TRUNCATE)");
+        }
     }
 
     /**
      * Copies the whole log into the database; false if a reader uses an older state for too long.
      */
     boolean copyLog() throws SQLException {
+        WalSpaceCheck.requireForChange(file);
         return Schema.pragma(connection, "wal_checkpoint(FULL)") == 0;
     }
 
@@ -177,7 +186,17 @@ final class RowWriter implements AutoCloseable {
     /** Rolls back uncommitted changes, and closes the file. */
     @Override
     public void close() throws SQLException {
-        connection.close();
+        try {
+            if (!WalSpaceCheck.mayChangeIndex(file)) {
+                // The last connection runs a checkpoint when it closes, unless it only reads.
+                try (Connection last = SqliteConnections.reader(file)) {
+                    Schema.pragma(last, "data_version");
+                    connection.close();
+                }
+            }
+        } finally {
+            connection.close();
+        }
     }
 
     private void put(Changes.Row change) throws SQLException {

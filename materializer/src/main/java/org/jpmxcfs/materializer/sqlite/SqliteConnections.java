@@ -1,5 +1,6 @@
 package org.jpmxcfs.materializer.sqlite;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -84,8 +85,15 @@ final class SqliteConnections {
         return open(file, SQLiteOpenMode.READWRITE, "");
     }
 
-    /** Opens for reading beside a writer. */
+    /**
+     * Opens for reading beside a writer. On a full disk the index of the log is only read, or built
+     * in memory if no writer has it open. This process cannot write until such a reader is closed.
+     */
     static Connection reader(Path file) throws SQLException {
+        if (Files.exists(DatabaseFiles.beside(file, "-shm"))) {
+            boolean hasSpace = WalSpaceCheck.hasSpace(file, WalSpaceCheck.OPENING_BYTES);
+            return open(file, SQLiteOpenMode.READONLY, hasSpace ? "" : "?readonly_shm=1");
+        }
         WalSpaceCheck.requireForOpening(file);
         return open(file, SQLiteOpenMode.READONLY, "");
     }

@@ -38,7 +38,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     private DatabaseReader frozen; // null except from freeze to thaw
     private volatile ContentSource contents; // that reader, or the frozen file
     private RowWriter writer; // null after a failure, until the next use
-    private boolean awaitsSpace; // opened on a full disk: frozen until a writer fits
+    private boolean awaitsSpace; // opened on a full disk: only read until a writer fits
     private boolean closed;
     private DatabaseRepair repair; // null if repairs are not enabled
     private volatile boolean isCheckpointed; // the database file alone is complete
@@ -59,7 +59,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
      * which {@link DatabaseOrigin#of} does. Each row is checked when it is read. If this fails,
      * nothing was changed.
      *
-     * <p>On a full disk, one that was closed by this program is opened for reading, and the first
+     * <p>On a full disk, one that was written by this program is opened for reading, and the first
      * write for which there is space opens it for writing.
      */
     public static SqliteStore open(Path file) throws StoreException {
@@ -77,15 +77,19 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     private static SqliteStore openOnFullDisk(Path file, StoreException trouble)
             throws StoreException {
-        if (trouble.reason() != Reason.FULL || !DatabaseFiles.isAlone(file)) {
+        if (trouble.reason() != Reason.FULL
+                || DatabaseFiles.shape(file) != DatabaseFiles.Shape.DATABASE) {
             throw trouble;
         }
+        boolean isAlone = DatabaseFiles.isAlone(file);
         LOG.warn("{}: the disk is full; changes are stored here once there is space", file);
         SqliteStore store = new SqliteStore(file, new DatabaseOpening(file).verify(trouble));
-        store.frozen = DatabaseReader.openFrozen(file);
-        store.contents = store.frozen;
+        if (isAlone) {
+            store.frozen = DatabaseReader.openFrozen(file);
+            store.contents = store.frozen;
+        }
         store.awaitsSpace = true;
-        store.isCheckpointed = true;
+        store.isCheckpointed = isAlone;
         store.writeDetector.replaced();
         return store;
     }
@@ -122,7 +126,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     /** Passes everything except the contents to a loader; see {@link DatabaseReader#load}. */
     public void load(TreeLoader loader) throws StoreException {
-        try (DatabaseReader reader = awaitsSpace ? DatabaseReader.openFrozen(file) : reader()) {
+        try (DatabaseReader reader = frozen != null ? DatabaseReader.openFrozen(file) : reader()) {
             for (Finding warning : reader.load(loader)) {
                 LOG.warn("{}: {}", file, warning.text());
             }
@@ -309,10 +313,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
 
     private RowWriter writer() throws SQLException, StoreException {
         if (writer == null) {
-            if (awaitsSpace) {
-                new DatabaseOpening(file).prepare();
-            }
-            writer = new RowWriter(file);
+            writer = openWriter();
             if (awaitsSpace) {
                 awaitsSpace = false;
                 thaw();
@@ -320,6 +321,33 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             }
         }
         return writer;
+    }
+
+    /**
+     * A reader that was opened on a full disk excludes a writer or misses its commits, so it is
+     * closed first. Meanwhile reads wait as in {@link #exchange}.
+     */
+    private RowWriter openWriter() throws SQLException, StoreException {
+        WalSpaceCheck.requireForOpening(file);
+        boolean hasReader = !closed && frozen == null && writeDetector.isInPlace();
+        try {
+            if (hasReader) {
+                ownReader.close();
+            }
+            if (awaitsSpace) {
+                new DatabaseOpening(file).prepare();
+            }
+            return new RowWriter(file);
+        } finally {
+            if (hasReader) {
+                renewReader();
+            }
+        }
+    }
+
+    private void renewReader() {
+        ownReader = new ContentReader(file, ContentReader.WAIT_MAX);
+        contents = ownReader;
     }
 
     private void closeWriter() {
@@ -343,7 +371,9 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         closed = true;
         ownReader.close();
         if (awaitsSpace) {
-            frozen.close();
+            if (frozen != null) {
+                frozen.close();
+            }
             return;
         }
         try (RowWriter last = writer()) {
@@ -440,8 +470,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             DatabaseFiles.replace(rewritten, file);
             writeDetector.replaced();
         } finally {
-            ownReader = new ContentReader(file, ContentReader.WAIT_MAX);
-            contents = ownReader;
+            renewReader();
         }
     }
 
@@ -514,8 +543,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
     /** Undoes {@link #freeze}, after the file got its name back. */
     synchronized void thaw() {
         if (frozen != null && !awaitsSpace) {
-            ownReader = new ContentReader(file, ContentReader.WAIT_MAX);
-            contents = ownReader;
+            renewReader();
             closeReplaced();
             frozen = null;
         }

@@ -86,7 +86,7 @@ public final class StoreException extends IOException {
             case SQLITE_CANTOPEN, SQLITE_PERM, SQLITE_READONLY, SQLITE_AUTH ->
                     WalSpaceCheck.isDiskFull(file) ? full(file, cause) : unreadable(file, cause);
             case SQLITE_IOERR ->
-                    isOfIndex(cause) && WalSpaceCheck.isDiskFull(file)
+                    mayLackSpace(cause) && WalSpaceCheck.isDiskFull(file)
                             ? full(file, cause)
                             : unreadable(file, cause);
             // SQLite has no checksums, and takes a damaged schema or header for another one.
@@ -156,10 +156,10 @@ public final class StoreException extends IOException {
         return SQLiteErrorCode.getErrorCode(code & PRIMARY_CODE_MASK);
     }
 
-    /** Whether the log's index could not be created or mapped, for which SQLite has no FULL. */
-    private static boolean isOfIndex(SQLException cause) {
+    /** SQLite has no FULL for the index of the log, nor for a write that exceeds a quota. */
+    private static boolean mayLackSpace(SQLException cause) {
         return cause instanceof SQLiteException sqlite
-                && sqlite.getResultCode().name().startsWith("SQLITE_IOERR_SHM");
+                && sqlite.getResultCode().name().matches("SQLITE_IOERR_(SHM.*|WRITE)");
     }
 
     /** SQLite's message, on one line. */
