@@ -56,6 +56,11 @@ public final class Retention implements AutoCloseable {
     /** A smaller segment is not ended early: giving it up would free too little. */
     private static final long ENDED_BYTES_MIN = 1 << 20;
 
+    // With copy-on-write: less free space counts as none, and a smaller history is not worth its
+    // loss.
+    private static final long RETURNED_BYTES_MIN = 512 << 10;
+    private static final long GAINED_BYTES_MIN = 4 << 20;
+
     private static final int REPLAY_PART_ENTRIES = 4_096;
 
     private static final Duration LOSS_REPORTED = Duration.ofDays(1);
@@ -77,6 +82,8 @@ public final class Retention implements AutoCloseable {
     private final BackgroundTask task =
             new BackgroundTask(
                     "retention", RECHECK_NANOS, this::maintain, (reason, cause) -> warn(reason));
+    private final boolean isCopyOnWrite;
+    private final UnreturnedSpace unreturned = new UnreturnedSpace();
     private final AtomicInteger begunSegments = new AtomicInteger(); // since the last drop()
     private final AtomicLong spaceRequests = new AtomicLong();
     private volatile long servedRequests; // those that came before the last finished drop() began
@@ -106,6 +113,7 @@ public final class Retention implements AutoCloseable {
         this.journal = journal;
         this.materializer = materializer;
         this.data = data;
+        this.isCopyOnWrite = DiskSpace.isCopyOnWrite(data.journal());
         this.base = data.base();
         this.isBaseGivenUp = Files.notExists(base);
         this.readersLock = ReadOnlyJournal.lockFile(data.journal());
@@ -179,7 +187,9 @@ public final class Retention implements AutoCloseable {
         DiskLimits disk = DiskLimits.of(data);
         boolean isSteady = steadyClock.isSteadyFor(history.steadyTime());
         History limits = limitsInForce(isSteady);
-        long spaceBytes = limits.spaceBytes(stat, disk);
+        long spaceBytes =
+                limits.spaceBytes(
+                        stat, isCopyOnWrite ? unreturned.addTo(disk, stat.diskBytes()) : disk);
         indexing.segmentsEnded(newest(stat).firstIndex() - 1);
         closedBytes = stat.diskBytes() - newest(stat).diskBytes();
         bytesMax = Math.max(limits.bytesMax(spaceBytes), Math.min(bytesMax, closedBytes));
@@ -280,6 +290,9 @@ public final class Retention implements AutoCloseable {
             return true;
         }
         JournalStat stat = journal.stat();
+        if (isCopyOnWrite && !mayGainSpace(stat, disk)) {
+            return false;
+        }
         if (stat.segments().size() == 1) {
             if (stat.diskBytes() > Math.max(ENDED_BYTES_MIN, disk.freeBytes() / 2)) {
                 journal.endSegment();
@@ -298,6 +311,15 @@ public final class Retention implements AutoCloseable {
         journal.discardBefore(released);
         indexing.drop(first - 1);
         return journal.stat().diskBytes() < stat.diskBytes();
+    }
+
+    /**
+     * Whether giving up the history may help with copy-on-write. If nothing is free there, although
+     * view and reserve are deleted, then snapshots hold deleted files, or a pool or quota is
+     * exceeded by an unknown amount.
+     */
+    private static boolean mayGainSpace(JournalStat stat, DiskLimits disk) {
+        return disk.freeBytes() >= RETURNED_BYTES_MIN && stat.diskBytes() > GAINED_BYTES_MIN;
     }
 
     /**
@@ -563,6 +585,32 @@ public final class Retention implements AutoCloseable {
                 begin();
             }
             return nanoTime.getAsLong() - sinceNanos >= time.toNanos();
+        }
+    }
+
+    /**
+     * The space of deleted segments that has not become free: copy-on-write frees it seconds later,
+     * or with the last snapshot that holds it. It counts as free. Otherwise one shortage would
+     * cause deletion after deletion, until no history is left.
+     */
+    static final class UnreturnedSpace {
+        private long bytes;
+        private long lastJournalBytes;
+        private long lastFreeBytes;
+
+        DiskLimits addTo(DiskLimits disk, long journalBytes) {
+            long deleted = lastJournalBytes - journalBytes;
+            long missing = deleted - (disk.freeBytes() - lastFreeBytes);
+            boolean isShort = disk.freeBytes() < Math.max(disk.reserveBytes(), disk.tenthBytes());
+            // Other programs have taken what is missing beyond the deleted bytes.
+            bytes = isShort ? Math.max(0, bytes + Math.min(missing, Math.max(0, deleted))) : 0;
+            lastJournalBytes = journalBytes;
+            lastFreeBytes = disk.freeBytes();
+            return new DiskLimits(
+                    disk.totalBytes(),
+                    disk.freeBytes() + bytes,
+                    disk.databaseBytes(),
+                    disk.foreignBytes());
         }
     }
 }
