@@ -145,6 +145,7 @@ find_missing_for_tests() {
         # Bash has a kill of its own, other programs do not.
         type -P kill >/dev/null || missing+=('tests that stop a process|procps')
         command -v mkfs.ext4 >/dev/null || missing+=('tests of full disks|e2fsprogs')
+        command -v mkfs.btrfs >/dev/null || missing+=('tests of full disks|btrfs-progs')
         command -v mkfs.xfs >/dev/null || missing+=('tests of power cuts|xfsprogs')
     fi
     if runs_tests_of fuse "$@"; then

@@ -3,12 +3,14 @@ package org.jpmxcfs.fuse.data;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,8 @@ import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.FileIdentity;
+import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
@@ -36,6 +40,7 @@ public final class DataDirLock implements AutoCloseable {
     private final DataDirectory data;
     private final Map<Path, Held> held = new ConcurrentHashMap<>(); // changed under this
     private String note = ProcessHandle.current().pid() + "\n"; // guarded by this
+    private volatile boolean isNotePending; // the disk was too full for it
 
     private record Held(FileIdentity file, int descriptor) {}
 
@@ -84,10 +89,10 @@ public final class DataDirLock implements AutoCloseable {
         lock(path);
     }
 
-    private void lock(Path path) throws UserException {
+    private void lock(Path path) throws IOException {
         Held before = held.get(path);
         if (before == null || !before.file.isInPlace()) {
-            int descriptor = Libc.lock(path.toString()).orElseThrow(() -> inUse(data));
+            int descriptor = Libc.lockOrFail(path.toString()).orElseThrow(() -> inUse(data));
             held.put(path, new Held(FileIdentity.of(path), descriptor));
             if (before != null) {
                 Libc.close(before.descriptor);
@@ -111,7 +116,9 @@ public final class DataDirLock implements AutoCloseable {
         String remedy =
                 e instanceof AccessDeniedException
                         ? "run it as root, or choose another --data-dir"
-                        : "check the path and its permissions";
+                        : SystemError.isDiskFull(e)
+                                ? "free some space on that disk, or raise its quota"
+                                : "check the path and its permissions";
         return new UserException(
                 "%s: data directory cannot be used (%s); %s".formatted(data, reason(e), remedy));
     }
@@ -128,7 +135,7 @@ public final class DataDirLock implements AutoCloseable {
     /** Whether both files still exist, so that other processes see the lock. */
     public boolean isInPlace() {
         return held.values().stream().allMatch(one -> one.file.isInPlace())
-                && Files.exists(data.holder());
+                && (isNotePending || Files.exists(data.holder()));
     }
 
     /** Takes the lock again if its file was deleted, moved or replaced. */
@@ -168,13 +175,33 @@ public final class DataDirLock implements AutoCloseable {
         note = ProcessHandle.current().pid() + "\n" + mountPoint + "\n";
         try {
             writeNote();
+            if (isNotePending) {
+                ChronicleJournal.releaseReserve(data.journal());
+                writeNote();
+            }
         } catch (IOException e) {
             throw new UserException(e);
         }
     }
 
+    /** Writes the note if the disk was too full for it so far. */
+    synchronized void completeNote() throws IOException {
+        if (isNotePending) {
+            writeNote();
+        }
+    }
+
+    /** Overwrites the note in place: a full disk may not give a freed block back. */
     private void writeNote() throws IOException {
-        Files.writeString(data.holder(), note);
+        try (FileChannel file =
+                FileChannel.open(
+                        data.holder(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.truncate(file.write(StandardCharsets.UTF_8.encode(note)));
+            isNotePending = false;
+        } catch (IOException e) {
+            SystemError.requireDiskFull(e);
+            isNotePending = true;
+        }
     }
 
     /** The id of the process that had the lock last and, once it is known, its mount point. */

@@ -90,6 +90,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
         try {
             if (lock.isInPlace() && journal.isWhole()) {
                 journal.resume(); // a check that ran beside a repair may have been too late
+                lock.completeNote();
                 owner.restoreMembership();
                 materializer.store().repairIfTouched();
             } else {

@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.OrphanedWal;
@@ -161,10 +162,14 @@ final class DatabaseFingerprint {
         DatabasePosition position = hasLog() ? DatabasePosition.NONE : position();
         if (position.journalId().isPresent()) {
             recordReached(position.journalId().get(), position.appliedIndex());
-            write(
-                    closedLine(
-                            position.journalId().get().toString(),
-                            Long.toString(position.appliedIndex())));
+            try {
+                write(
+                        closedLine(
+                                position.journalId().get().toString(),
+                                Long.toString(position.appliedIndex())));
+            } catch (IOException e) {
+                SystemError.requireDiskFull(e);
+            }
         }
     }
 

@@ -15,15 +15,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
+import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A data directory on a file system of 64 MiB that gets full, and has room again. */
+/** A data directory on a small file system that gets full, and has room again. */
 class DiskFullIT {
     private static final long DISK_BYTES = 64 << 20;
+    private static final long BTRFS_BYTES = 160 << 20; // about half is for metadata
     private static final int BIG = 1 << 20;
     private static final int SMALL = 10_000;
     private static final int FILES_MAX = 20_000;
@@ -85,7 +88,9 @@ class DiskFullIT {
     }
 
     @ParameterizedTest
-    @EnumSource(LoopDisk.Kind.class)
+    @EnumSource(
+            value = LoopDisk.Kind.class,
+            names = {"EXT4", "XFS"})
     void shouldStartOnAFullDisk(LoopDisk.Kind kind) throws Exception {
         // given
         makeDisk(kind);
@@ -114,7 +119,9 @@ class DiskFullIT {
     }
 
     @ParameterizedTest
-    @EnumSource(value = LoopDisk.Kind.class, names = "XFS")
+    @EnumSource(
+            value = LoopDisk.Kind.class,
+            names = {"XFS", "BTRFS"})
     void shouldLoseNothingWhenKilledOnAFullDisk(LoopDisk.Kind kind) throws Exception {
         // given
         makeDisk(kind);
@@ -122,21 +129,31 @@ class DiskFullIT {
         write("before", SMALL);
         disk.fill("ballast");
         writeUntilFull(SMALL);
-        // when
+        // when: another program takes the blocks that SQLite frees when it opens the database
         daemon.kill();
+        CommandRun.of("truncate", "--no-create", "--size=0", daemon.data("config.db-shm") + "")
+                .requireSuccess();
+        disk.fillUp("ballast");
         daemon.startInForeground();
         // then
         requireAll();
         daemon.kill();
-        Files.delete(daemon.data("ballast"));
         daemon.startInForeground();
         requireAll();
+        Files.delete(daemon.data("ballast"));
         requireService();
+        Until.holds(
+                "flushed again",
+                () ->
+                        daemon.status().database().flushedIndex()
+                                == daemon.status().journal().lastIndex());
         requireAllAfterRestart();
     }
 
     @ParameterizedTest
-    @EnumSource(LoopDisk.Kind.class)
+    @EnumSource(
+            value = LoopDisk.Kind.class,
+            names = {"EXT4", "XFS"})
     void shouldRefuseNothingWhileThereIsHistoryToGiveUp(LoopDisk.Kind kind) throws Exception {
         // given
         makeDisk(kind);
@@ -149,8 +166,63 @@ class DiskFullIT {
         requireAllAfterRestart();
     }
 
+    @Test
+    void shouldKeepServiceAndHistoryWhenASnapshotHoldsAllSpace() throws Exception {
+        // given: history in an ended segment, and a content that is only in the database
+        makeDisk(LoopDisk.Kind.BTRFS);
+        daemon.startInForeground();
+        acknowledged.put("large", LargeSaves.replace(daemon.mount("large"), 6 * BIG));
+        daemon.umount();
+        daemon.startInForeground();
+        // Stopped, so that it sees neither a disk that is only nearly full nor space of its own.
+        String pid = Long.toString(daemon.process().pid());
+        CommandRun.of("kill", "-STOP", pid).requireSuccess();
+        disk.snapshot();
+        disk.fillUp("ballast");
+        CommandRun.of("kill", "-CONT", pid).requireSuccess();
+        // when
+        writeUntilFull(SMALL);
+        // then
+        requireAll();
+        assertEquals(1, daemon.status().journal().firstIndex());
+        // when
+        daemon.terminate();
+        daemon.startInForeground();
+        // then
+        requireAll();
+        Files.delete(daemon.data("ballast"));
+        requireService();
+        requireAllAfterRestart();
+    }
+
+    @Test
+    void shouldGiveUpHistoryOnBtrfsWhereThatFreesSpace() throws Exception {
+        // given
+        makeDisk(LoopDisk.Kind.BTRFS);
+        daemon.startInForeground();
+        // when: the node's own history would fill the disk
+        for (long saved = 0; saved < BTRFS_BYTES; saved += BIG) {
+            Until.holds("saved", () -> tryWrite("large", BIG) == null);
+        }
+        // then
+        requireAllAfterRestart();
+    }
+
+    @Test
+    void shouldAdviseFreeingSpaceWhenTheFirstStartFindsNone() throws Exception {
+        // given
+        makeDisk(LoopDisk.Kind.XFS);
+        disk.fillUp("ballast");
+        // when
+        CommandRun start = daemon.tryStart();
+        // then
+        assertEquals(1, start.status(), start::toString);
+        assertTrue(start.err().contains("free some"), start::err);
+    }
+
     private void makeDisk(LoopDisk.Kind kind) throws IOException {
-        disk = LoopDisk.make(kind, DISK_BYTES, daemon.beside("disk.img"), daemon.data());
+        long bytes = kind == LoopDisk.Kind.BTRFS ? BTRFS_BYTES : DISK_BYTES;
+        disk = LoopDisk.make(kind, bytes, daemon.beside("disk.img"), daemon.data());
     }
 
     /** Writes new files until one does not fit; that one may be there empty or in part. */

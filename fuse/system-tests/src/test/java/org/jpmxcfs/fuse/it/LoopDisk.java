@@ -19,7 +19,8 @@ public final class LoopDisk implements AutoCloseable {
     /** Kinds that Proxmox nodes have their data on. */
     enum Kind {
         EXT4("-q", "-F"),
-        XFS("-q", "-f");
+        XFS("-q", "-f"),
+        BTRFS("-q", "-f");
 
         private final String[] options;
 
@@ -34,6 +35,15 @@ public final class LoopDisk implements AutoCloseable {
         private void require() {
             if (!Files.isExecutable(MKFS_DIRECTORY.resolve(program()))) {
                 Workplace.skip("tests of disks need " + program());
+            }
+            if (this == BTRFS
+                    && CommandRun.of(
+                                            "sh",
+                                            "-c",
+                                            "grep -qw btrfs /proc/filesystems || modprobe btrfs")
+                                    .status()
+                            != 0) {
+                Workplace.skip("tests of disks need a kernel with btrfs");
             }
             // It may name one that this container cannot see.
             if (CommandRun.of("sh", "-c", "test -b \"$(losetup --find)\"").status() != 0) {
@@ -157,11 +167,29 @@ public final class LoopDisk implements AutoCloseable {
         return mount.resolve(name);
     }
 
+    /** Keeps the present blocks of all files from being freed or overwritten. btrfs only. */
+    void snapshot() {
+        CommandRun.of("btrfs", "subvolume", "snapshot", "-r", mount + "", resolve("snapshot") + "")
+                .requireSuccess();
+    }
+
+    /**
+     * As {@link #fill}, and also takes what a sync frees. After the sync, each store into a mapped
+     * page asks for space again.
+     */
+    void fillUp(String name) throws IOException {
+        for (int round = 0; round < 3; round++) {
+            fill(name);
+            CommandRun.of("sync", "--file-system", mount.toString()).requireSuccess();
+        }
+    }
+
     /** Takes all the room that is left, in a file of this name. */
     public void fill(String name) throws IOException {
         Path ballast = mount.resolve(name);
         byte[] block = new byte[64 << 10];
         try (RandomAccessFile file = new RandomAccessFile(ballast.toFile(), "rw")) {
+            file.seek(file.length());
             for (int size = block.length; size > 0; size /= 4) {
                 writeUntilFull(file, block, size);
             }

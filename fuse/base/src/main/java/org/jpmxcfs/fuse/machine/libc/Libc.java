@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.machine.libc;
 
 import com.kenai.jffi.Library;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -345,16 +346,31 @@ public final class Libc {
     /**
      * Locks a file or directory by flock(2) without waiting. The JDK locks by fcntl(2), which
      * programs that use flock(2) do not see. Returns the descriptor that holds the lock; empty if
-     * another process has it, or the file cannot be opened.
+     * another process has it, or the file cannot be opened or locked.
      */
     public static OptionalInt lock(String file) {
-        int access = Files.isDirectory(Path.of(file)) ? O_RDONLY : O_RDWR; // NFS needs a writer
-        int descriptor = FUNCTIONS.open(file, access | O_CLOEXEC);
-        if (descriptor >= 0 && FUNCTIONS.flock(descriptor, LOCK_EX_NONBLOCKING) != 0) {
-            FUNCTIONS.close(descriptor);
+        try {
+            return lockOrFail(file);
+        } catch (IOException notLocked) {
             return OptionalInt.empty();
         }
-        return descriptor < 0 ? OptionalInt.empty() : OptionalInt.of(descriptor);
+    }
+
+    /** As {@link #lock}, but empty only if another process has the lock. */
+    public static OptionalInt lockOrFail(String file) throws IOException {
+        int access = Files.isDirectory(Path.of(file)) ? O_RDONLY : O_RDWR; // NFS needs a writer
+        int descriptor = FUNCTIONS.open(file, access | O_CLOEXEC);
+        if (descriptor >= 0 && FUNCTIONS.flock(descriptor, LOCK_EX_NONBLOCKING) == 0) {
+            return OptionalInt.of(descriptor);
+        }
+        int error = RUNTIME.getLastError();
+        if (descriptor >= 0) {
+            FUNCTIONS.close(descriptor);
+        }
+        if (error != Errno.EWOULDBLOCK.intValue()) {
+            throw new IOException(file + " cannot be locked: " + Errno.valueOf(error));
+        }
+        return OptionalInt.empty();
     }
 
     /** Lets no program inherit a descriptor that this process has inherited. */
