@@ -26,7 +26,8 @@ public final class BlockDevice {
     public enum FileSystem {
         // Otherwise the kernel goes on writing the file system's tables for minutes.
         EXT4("mkfs.ext4", "-q", "-F", "-b", "4096", "-E", "lazy_itable_init=0,lazy_journal_init=0"),
-        XFS("mkfs.xfs", "-q", "-f");
+        XFS("mkfs.xfs", "-q", "-f"),
+        BTRFS("mkfs.btrfs", "-q", "-f");
 
         private final List<String> command;
 

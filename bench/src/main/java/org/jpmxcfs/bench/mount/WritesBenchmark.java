@@ -42,7 +42,8 @@ public final class WritesBenchmark implements Callable<Integer> {
             names = "--disk",
             split = ",",
             defaultValue = "EXT4,XFS",
-            description = "File systems of the loop device, EXT4 and XFS (default: both).")
+            description =
+                    "File systems of the loop device: EXT4, XFS, BTRFS (default: the first two).")
     private List<BlockDevice.FileSystem> disks;
 
     @Option(names = "--sample", description = "Seconds of the idle cluster (default: 120).")
