@@ -175,11 +175,12 @@ public final class Retention implements AutoCloseable {
     /** Drops old segments; returns whether it did, so that more may be due. */
     boolean drop() throws IOException {
         begunSegments.set(0);
-        boolean isDropped = DiskLimits.isFull(data) ? giveUpHistory() : dropOldest();
-        if (isBaseGivenUp) {
+        boolean isFull = DiskLimits.isFull(data);
+        boolean isFreed = isFull && giveUpHistory();
+        if (isBaseGivenUp) { // before dropOldest(), which would take a missing base for damage
             isBaseGivenUp = Files.notExists(base) && !tryToRenewBase();
         }
-        return isDropped;
+        return isFull ? isFreed : dropOldest();
     }
 
     private boolean dropOldest() throws IOException {

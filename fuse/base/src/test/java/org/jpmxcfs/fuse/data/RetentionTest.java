@@ -373,6 +373,21 @@ class RetentionTest {
     }
 
     @Test
+    void shouldNotReportDamageOfABaseThatWasGivenUp() throws Exception {
+        try (Logged logged = Logged.by(Retention.class);
+                StoredNode node = StoredNode.open(dataDir)) {
+            node.write("a", 900);
+            node.materializer.flush();
+            Files.delete(node.data().base());
+
+            assertTrue(retention(node).drop());
+
+            assertEquals(List.of(), logged.warnings());
+            assertEquals(node.lastIndex(), base().appliedIndex());
+        }
+    }
+
+    @Test
     void shouldDropNothingForAMinuteWithAClockAYearAhead() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
