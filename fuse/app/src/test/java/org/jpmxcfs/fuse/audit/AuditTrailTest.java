@@ -577,11 +577,9 @@ class AuditTrailTest {
                 }
             }
         }
-        try (Stream<Path> files = Files.walk(dataDir)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (contains(Files.readAllBytes(file))) {
-                    return true;
-                }
+        for (Path file : StoredNode.stablePaths(dataDir)) {
+            if (Files.isRegularFile(file) && contains(Files.readAllBytes(file))) {
+                return true;
             }
         }
         return false;

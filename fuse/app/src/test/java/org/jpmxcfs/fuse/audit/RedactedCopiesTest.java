@@ -447,11 +447,9 @@ class RedactedCopiesTest {
         if (hasMarker(Names.toBytes(entries()))) {
             found.add("the entries");
         }
-        try (Stream<Path> files = Files.walk(dataDir)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (hasMarker(Files.readAllBytes(file))) {
-                    found.add(dataDir.relativize(file).toString());
-                }
+        for (Path file : StoredNode.stablePaths(dataDir)) {
+            if (Files.isRegularFile(file) && hasMarker(Files.readAllBytes(file))) {
+                found.add(dataDir.relativize(file).toString());
             }
         }
         return found;

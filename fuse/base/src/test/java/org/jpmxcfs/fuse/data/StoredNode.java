@@ -167,19 +167,38 @@ public final class StoredNode implements AutoCloseable {
 
     /** What the death of the process at this moment would leave on the disk. */
     void copyTo(Path target) throws IOException {
-        try (Stream<Path> files = Files.walk(dataDir)) {
-            for (Path file : files.toList()) {
-                String name = file.getFileName().toString();
-                Path copy = target.resolve(dataDir.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(copy);
-                } else if (file.startsWith(data().reached())) {
-                    Files.write(copy, new byte[0]); // a checkpoint may have renamed it since
-                } else if (!name.endsWith("-shm")) {
-                    Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+        Path markers = target.resolve(dataDir.relativize(data().reached()).toString());
+        Files.createDirectories(markers);
+        try (Stream<Path> files = Files.list(data().reached())) {
+            for (Path marker : files.toList()) {
+                Files.write(markers.resolve(marker.getFileName()), new byte[0]);
+            }
+        }
+        for (Path file : stablePaths(dataDir)) {
+            Path copy = target.resolve(dataDir.relativize(file).toString());
+            if (Files.isDirectory(file)) {
+                Files.createDirectories(copy);
+            } else if (!file.toString().endsWith("-shm")) {
+                Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+    }
+
+    /**
+     * The files and directories of a running node, parents first. It omits the empty marker in
+     * {@link DataDirectory#reached}, which a checkpoint may rename at any time.
+     */
+    public static List<Path> stablePaths(Path dataDir) throws IOException {
+        Path markers = new DataDirectory(dataDir).reached();
+        List<Path> paths = new ArrayList<>();
+        try (Stream<Path> children = Files.list(dataDir)) {
+            for (Path child : children.filter(path -> !path.equals(markers)).toList()) {
+                try (Stream<Path> below = Files.walk(child)) {
+                    below.forEach(paths::add);
                 }
             }
         }
+        return paths;
     }
 
     /** Runs a statement on a database, as an administrator may do. */
