@@ -159,8 +159,10 @@ class DiskFullIT {
         makeDisk(kind);
         daemon.startInForeground();
         // when: the node's own history would fill the disk twice, and then another program does
-        LargeSaves.replace(daemon.mount("large"), 2 * DISK_BYTES);
-        acknowledged.put("large", LargeSaves.replaceOnFilledDisk(daemon.mount("large"), disk));
+        LargeSaves.replace(LargeSaves.to(daemon.mount("large")), 2 * DISK_BYTES);
+        acknowledged.put(
+                "large",
+                LargeSaves.replaceOnFilledDisk(LargeSaves.to(daemon.mount("large")), disk));
         // then
         Files.delete(daemon.data("ballast"));
         requireAllAfterRestart();
@@ -171,7 +173,8 @@ class DiskFullIT {
         // given: history in an ended segment, and a content that is only in the database
         makeDisk(LoopDisk.Kind.BTRFS);
         daemon.startInForeground();
-        acknowledged.put("large", LargeSaves.replace(daemon.mount("large"), 6 * BIG));
+        acknowledged.put(
+                "large", LargeSaves.replace(LargeSaves.to(daemon.mount("large")), 6 * BIG));
         daemon.umount();
         daemon.startInForeground();
         // Stopped, so that it sees neither a disk that is only nearly full nor space of its own.

@@ -1,8 +1,13 @@
 package org.jpmxcfs.fuse.it;
 
-import java.io.FileOutputStream;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
-import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -15,24 +20,36 @@ public final class LargeSaves {
     private static final int FILE_BYTES = 900 << 10;
     private static final long HISTORY_BYTES = 12 << 20;
 
+    /** Replaces the content of the file. */
+    @FunctionalInterface
+    public interface Saver {
+        void save(byte[] content) throws IOException;
+    }
+
     private LargeSaves() {}
 
-    /** Saves random contents of this size in all, and returns the last. A refusal is thrown. */
-    public static byte[] replace(Path file, long totalBytes) throws IOException {
+    /** Saves with one write; {@code Files.write} would take a hundred. A refusal is thrown. */
+    public static Saver to(Path file) {
+        return content -> {
+            try (FileChannel out = FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE)) {
+                assertEquals(content.length, out.write(ByteBuffer.wrap(content)));
+            }
+        };
+    }
+
+    /** Saves random contents of this size in all, and returns the last. */
+    public static byte[] replace(Saver file, long totalBytes) throws IOException {
         Random random = new Random(totalBytes);
         byte[] content = new byte[FILE_BYTES];
         for (long saved = 0; saved < totalBytes; saved += FILE_BYTES) {
             random.nextBytes(content);
-            // Files.write would take a hundred calls.
-            try (OutputStream out = new FileOutputStream(file.toFile())) {
-                out.write(content);
-            }
+            file.save(content);
         }
         return content;
     }
 
     /** Makes some history, lets the file {@code ballast} take all free space, and saves more. */
-    public static byte[] replaceOnFilledDisk(Path file, LoopDisk disk) throws IOException {
+    public static byte[] replaceOnFilledDisk(Saver file, LoopDisk disk) throws IOException {
         // Retention may free the history just before or during the fill, for the ballast to take.
         Until.holds(
                 "the full disk holds history",

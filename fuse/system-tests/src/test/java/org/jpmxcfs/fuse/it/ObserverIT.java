@@ -372,7 +372,7 @@ class ObserverIT {
         observe();
 
         // when
-        LargeSaves.replace(served("large"), 64 << 20);
+        LargeSaves.replace(LargeSaves.to(served("large")), 64 << 20);
 
         // then: saved again, since a retention that is still behind may give up this save, too
         Until.holds(

@@ -98,7 +98,10 @@ class MemberDiskIT {
                     "it is offline",
                     () -> {
                         disk.fill("ballast" + System.nanoTime());
-                        patiently(() -> LargeSaves.replace(healthy.path("large"), 2 << 20));
+                        patiently(
+                                () ->
+                                        LargeSaves.replace(
+                                                LargeSaves.to(healthy.path("large")), 2 << 20));
                         return isOneOffline();
                     });
 

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.it.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Files;
 import org.jpmxcfs.fuse.it.LargeSaves;
@@ -11,17 +12,20 @@ import org.junit.jupiter.api.Test;
 class SmallDiskIT {
     private static final long DISK_BYTES = 96 << 20;
 
+    /** Only the second compiler uses the processor's instructions for TLS, which carries 230 MB. */
+    private static final String JAVA_OPTIONS = Cluster.SMALL + " -XX:TieredStopAtLevel=4";
+
     @Test
     void shouldRefuseNothingWhileAMemberHasHistoryToGiveUp() throws Exception {
-        try (Cluster cluster = Cluster.of(SmallDiskIT.class, 2)) {
+        try (Cluster cluster = Cluster.of(SmallDiskIT.class, 2, JAVA_OPTIONS)) {
             Member small = cluster.member(2);
             small.stop();
             try (LoopDisk disk = LoopDisk.replacing(small.daemon().data(), DISK_BYTES)) {
                 small.start();
                 cluster.awaitQuorate();
 
-                LargeSaves.replace(small.path("large"), 2 * DISK_BYTES);
-                byte[] last = LargeSaves.replaceOnFilledDisk(small.path("large"), disk);
+                LargeSaves.replace(savingOn(small), 2 * DISK_BYTES);
+                byte[] last = LargeSaves.replaceOnFilledDisk(savingOn(small), disk);
 
                 Files.delete(small.daemon().data("ballast"));
                 small.stop();
@@ -32,5 +36,17 @@ class SmallDiskIT {
                 }
             }
         }
+    }
+
+    /**
+     * Repeats a save that times out, as it may when a busy machine costs the cluster its quorum. A
+     * journal without space causes the same error, so the member's log must not report that.
+     */
+    private static LargeSaves.Saver savingOn(Member member) {
+        return content -> {
+            Cluster.patiently(() -> LargeSaves.to(member.path("large")).save(content));
+            String log = member.daemon().foregroundErr();
+            assertFalse(log.contains("read-only until it can be stored again"), log);
+        };
     }
 }

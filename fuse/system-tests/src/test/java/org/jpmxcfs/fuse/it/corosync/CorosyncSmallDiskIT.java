@@ -20,8 +20,9 @@ class CorosyncSmallDiskIT {
                 small.start();
                 cluster.awaitWhole();
 
-                LargeSaves.replace(small.path("large"), 2 * DISK_BYTES);
-                byte[] last = LargeSaves.replaceOnFilledDisk(small.path("large"), disk);
+                LargeSaves.replace(LargeSaves.to(small.path("large")), 2 * DISK_BYTES);
+                byte[] last =
+                        LargeSaves.replaceOnFilledDisk(LargeSaves.to(small.path("large")), disk);
 
                 cluster.awaitEqual();
                 assertArrayEquals(last, Files.readAllBytes(cluster.node(1).path("large")));
