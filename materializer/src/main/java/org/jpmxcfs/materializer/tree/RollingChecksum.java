@@ -31,6 +31,15 @@ final class RollingChecksum {
     }
 
     /**
+     * Begins anew at a {@link ChecksumRestart}. It begins with numbers of the tree that no
+     * redaction changes, so that trees of different shapes still have different checksums.
+     */
+    void restart(long index, long treeVersion, int nodeCount, long totalBytes) {
+        value = index;
+        mix(treeVersion).mix(nodeCount).mix(totalBytes);
+    }
+
+    /**
      * Includes an entry and its outcome. {@code TermOpened} without a term is where nodes with
      * journals of their own begin a common one: the checksum begins there, too.
      */

@@ -36,8 +36,9 @@ public final class Tree {
     public static final String SEAL = TreePaths.OWN + "/switchover-decided";
 
     /**
-     * The {@link #checksum()} from an entry on whose content was removed from the history. Other
-     * nodes may have applied the content, so it cannot be compared.
+     * The {@link #checksum()} from an entry that may have been redacted up to the next {@link
+     * ChecksumRestart}. Other nodes may have applied the original, so it cannot be compared. The
+     * entry itself does not show whether a redaction or a user has written its mask.
      */
     public static final long UNKNOWN_CHECKSUM = -1;
 
@@ -102,13 +103,22 @@ public final class Tree {
         if (isTransfer || (version() != versionBefore && !isWrite)) {
             isSealed = nodes.find(SEAL_NAMES) != null;
         }
-        checksum.add(entry, outcome);
+        if (ChecksumRestart.isIn(entry)) {
+            checksum.restart(entry.index(), version(), nodeCount(), totalBytes());
+        } else {
+            checksum.add(entry, outcome);
+        }
+        boolean isChecksumLost =
+                checksum.value() == UNKNOWN_CHECKSUM && publishedChecksum != UNKNOWN_CHECKSUM;
         if (applier.openTransfer() == null) {
             settledIndex = entry.index();
             settledChecksum = checksum.value();
         }
         publishedChecksum = checksum.value();
         appliedIndex = entry.index();
+        if (isChecksumLost) {
+            listeners.forEach(TreeListener::checksumLost);
+        }
         return outcome;
     }
 

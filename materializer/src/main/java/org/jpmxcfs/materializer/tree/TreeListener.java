@@ -32,4 +32,7 @@ public interface TreeListener {
 
     /** The whole state was replaced; anything may differ. */
     default void replaced() {}
+
+    /** An entry has made the checksum {@link Tree#UNKNOWN_CHECKSUM}. */
+    default void checksumLost() {}
 }

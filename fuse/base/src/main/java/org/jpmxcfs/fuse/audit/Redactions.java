@@ -10,6 +10,8 @@ import java.util.Set;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.model.TreePaths;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,14 @@ public final class Redactions {
 
     static boolean isRecord(String name) {
         return name.startsWith(RECORD);
+    }
+
+    /** Whether a tree has got a redaction since it had this version. */
+    public static boolean isRecordedAfter(Tree tree, long version) {
+        Attributes directory = tree.find(DIRECTORY);
+        return directory != null
+                && tree.list(directory.inode()).stream()
+                        .anyMatch(file -> isRecord(file.name()) && file.version() > version);
     }
 
     /** All removals, oldest first. Unreadable ones and those of newer versions are left out. */

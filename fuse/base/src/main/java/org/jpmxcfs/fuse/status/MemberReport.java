@@ -22,6 +22,7 @@ package org.jpmxcfs.fuse.status;
  *     after its power failure; normally null
  * @param quorate whether it takes changes; null also if it is away, or of an older version
  * @param trouble the fault of its own for which it takes none; otherwise null
+ * @param restartsChecksum true if its program can restart the checksum of the tree; otherwise null
  */
 public record MemberReport(
         String role,
@@ -39,7 +40,8 @@ public record MemberReport(
         String doubt,
         String wentOnWithout,
         Boolean quorate,
-        String trouble) {
+        String trouble,
+        Boolean restartsChecksum) {
     /** Changes may be missing that were not synced when its machine lost power. */
     public static final String POWER_FAILURE = "power failure";
 
@@ -49,7 +51,7 @@ public record MemberReport(
     public static final MemberReport NONE =
             new MemberReport(
                     null, null, null, null, null, null, null, null, null, null, null, null, null,
-                    null, null, null);
+                    null, null, null, null);
 
     /** The same of a member that is away: what it was says nothing of what it is. */
     public MemberReport ofAbsent() {
@@ -69,7 +71,13 @@ public record MemberReport(
                 doubt,
                 wentOnWithout,
                 null,
-                null);
+                null,
+                restartsChecksum);
+    }
+
+    /** Whether this is known to come from a program that cannot restart the checksum. */
+    boolean lacksChecksumRestart() {
+        return term != null && restartsChecksum == null;
     }
 
     /** Whether this is known to come from a program that cannot read such mutations. */

@@ -84,8 +84,8 @@ public record NodeStatus(
      * @param appliedIndex newest entry that it has
      * @param entries files and directories, the root included
      * @param contentBytes size of all files
-     * @param checksum equal on two nodes that have applied the same entries; only the digit f on a
-     *     node that got an entry without its removed content
+     * @param checksum equal on two nodes that have applied the same entries; only the digit f while
+     *     it is unknown
      */
     public record Tree(
             long version,
@@ -93,7 +93,11 @@ public record NodeStatus(
             long entries,
             @Measured(Unit.BYTES) long contentBytes,
             long guests,
-            String checksum) {}
+            String checksum) {
+        public boolean hasUnknownChecksum() {
+            return "ffffffffffffffff".equals(checksum);
+        }
+    }
 
     /**
      * The journal.

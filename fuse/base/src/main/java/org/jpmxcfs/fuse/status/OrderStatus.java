@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The engine that orders a node's changes, and its state.
@@ -261,8 +262,17 @@ public record OrderStatus(
 
     /** The names of members that do not read mutations of this version; empty if all do. */
     public Optional<String> membersOlderThan(int mutationVersion) {
+        return membersWhose(report -> report.isOlderThan(mutationVersion));
+    }
+
+    /** The names of Raft members that cannot restart the checksum of the tree; empty if all can. */
+    public Optional<String> membersWithoutChecksumRestart() {
+        return membersWhose(MemberReport::lacksChecksumRestart);
+    }
+
+    private Optional<String> membersWhose(Predicate<MemberReport> report) {
         return members.stream()
-                .filter(member -> member.report().isOlderThan(mutationVersion))
+                .filter(member -> report.test(member.report()))
                 .map(Member::name)
                 .reduce((one, next) -> one + ", " + next);
     }

@@ -43,7 +43,8 @@ class NodeStatusTest {
                         null,
                         "node2",
                         false,
-                        "no space");
+                        "no space",
+                        true);
         Cluster cluster = new RaftStatus("home", 2, true, "a", "leader", 3L, "", 7, "", "x", 1, 2);
         List<Member> members =
                 List.of(

@@ -118,6 +118,9 @@ public final class HealthReport {
         if (status.order().cluster() instanceof RaftStatus raft) {
             addLastDay(raft);
         }
+        if (status.tree() != null && status.tree().hasUnknownChecksum()) {
+            addUnknownChecksum(status.order());
+        }
         if (status.order().authors() != null) {
             addAuthors(status.order().authors());
         }
@@ -129,6 +132,23 @@ public final class HealthReport {
                     Level.WARNING,
                     "the cluster has a witness and %s: it helps only with an even number, so remove it with 'jpmxcfs cluster remove'"
                             .formatted(Plural.of(nodes, "node")));
+        }
+    }
+
+    /** Only Raft members compare their checksums, so elsewhere it is a remark. */
+    private void addUnknownChecksum(OrderStatus order) {
+        String unknown = "the checksum of the tree is unknown";
+        if (order.cluster() instanceof RaftStatus) {
+            String until =
+                    order.membersWithoutChecksumRestart()
+                            .map(names -> "after the upgrade of " + names)
+                            .orElse("within seconds while this node has quorum");
+            add(
+                    Level.WARNING,
+                    "%s, so only 'jpmxcfs cluster status --verify' detects divergence; it restarts %s"
+                            .formatted(unknown, until));
+        } else if (order.mode() != OrderStatus.Mode.PAST) {
+            add(Level.OK, unknown + "; it restarts within seconds while this node takes changes");
         }
     }
 

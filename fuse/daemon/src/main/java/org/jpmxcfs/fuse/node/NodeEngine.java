@@ -152,6 +152,14 @@ final class NodeEngine extends NodePart
 
     /** Begins with what changes the node's place in its cluster, and must not delay clients. */
     void follow() {
+        started(
+                        new ChecksumKeeper(
+                                nodeName(),
+                                storage::tree,
+                                sequencer,
+                                () -> ordering.status(),
+                                System::nanoTime))
+                .start();
         if (mode == Mode.MEMBER) {
             renewAuthority();
             started(AdoptionTask.of(config.data(), nodeName(), patientFiles())).start();

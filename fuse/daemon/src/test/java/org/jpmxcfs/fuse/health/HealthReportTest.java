@@ -61,6 +61,30 @@ class HealthReportTest {
     }
 
     @Test
+    void shouldWarnOfAnUnknownChecksumAndNameTheMembersThatDelayItsRestart() throws Exception {
+        add(
+                "{'quorate':true,'tree':{'checksum':'ffffffffffffffff'},'cluster':{'quorate':true,'trouble':''},"
+                        + "'members':[{'name':'a','online':true,'term':1,'restartsChecksum':true},"
+                        + "{'name':'b','online':true,'term':1}]}");
+
+        String text =
+                "the checksum of the tree is unknown, so only 'jpmxcfs cluster status --verify' detects divergence; it restarts after the upgrade of b";
+        assertEquals(List.of(new Finding(Level.WARNING, text)), report.findings());
+    }
+
+    @Test
+    void shouldRemarkOnAnUnknownChecksumThatNobodyCompares() throws Exception {
+        add("{'quorate':true,'mode':'past','tree':{'checksum':'ffffffffffffffff'}}");
+        assertEquals(List.of(), report.findings());
+
+        add("{'quorate':true,'mode':'local','tree':{'checksum':'ffffffffffffffff'}}");
+
+        String text =
+                "the checksum of the tree is unknown; it restarts within seconds while this node takes changes";
+        assertEquals(List.of(new Finding(Level.OK, text)), report.findings());
+    }
+
+    @Test
     void shouldNameRunningGuestsWithoutConfiguration() {
         report.addUnknownGuests(List.of(100L, 205L));
 

@@ -9,7 +9,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.it.InProcess;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
@@ -35,8 +38,9 @@ class DivergenceIT {
 
     @Test
     void shouldReplaceAStateThatDiffersFromThatOfTheMajority() throws Exception {
-        // given
-        cluster.awaitEqual();
+        // given a cluster in which a user has written what looks like a removed content
+        patiently(() -> Files.writeString(cluster.member(1).path("masked"), "\32\32"));
+        awaitEqualChecksums();
         Member odd = cluster.member(3);
         odd.stop();
         String database = odd.daemon().data().resolve("config.db").toString();
@@ -63,6 +67,52 @@ class DivergenceIT {
         cluster.awaitEqual();
         Until.holds("all have the same digest", () -> cluster.member(2).findsAlike(3));
         requireNewStateAfterACrash(odd);
+    }
+
+    @Test
+    void shouldRestartTheChecksumOfAMemberThatGotARedactedContent() throws Exception {
+        // given a member that has missed a password, a comparison that includes it, and its removal
+        Member first = cluster.member(1);
+        Member late = cluster.member(2);
+        cluster.awaitEqual();
+        late.stop();
+        Path file = first.path("storage.cfg");
+        patiently(() -> Files.writeString(file, "password tiger\n"));
+        long index = first.status().tree().appliedIndex();
+        Until.holds("a comparison", () -> first.clusterStatus("--verify").status() == 0);
+        patiently(() -> Files.writeString(file, "no password\n"));
+        InProcess.run("history", "redact", file.toString(), "--at=" + index).requireSuccess();
+        for (Member member : cluster.others(late)) {
+            awaitRedacted(member);
+        }
+
+        // when
+        late.start();
+
+        // then it has kept its history, which a snapshot would have replaced
+        awaitEqualChecksums();
+        Until.holds("all have the same digest", () -> late.findsAlike(3));
+        assertFalse(late.daemon().foregroundErr().contains("of the majority"));
+        assertTrue(late.status().journal().firstIndex() <= index);
+    }
+
+    private static void awaitRedacted(Member member) {
+        String path = member.path("storage.cfg").toString();
+        Until.holds(
+                () -> member.name() + " has removed the content",
+                () -> InProcess.run("history", path).out().contains("(content removed by "));
+    }
+
+    private void awaitEqualChecksums() {
+        Until.holds(
+                "all have the same known checksum",
+                () -> {
+                    List<NodeStatus.Tree> trees =
+                            cluster.members().stream().map(node -> node.status().tree()).toList();
+                    return trees.stream().noneMatch(NodeStatus.Tree::hasUnknownChecksum)
+                            && trees.stream().map(NodeStatus.Tree::checksum).distinct().count()
+                                    == 1;
+                });
     }
 
     /** As a crash leaves it that comes right after the wrong state was given up. */

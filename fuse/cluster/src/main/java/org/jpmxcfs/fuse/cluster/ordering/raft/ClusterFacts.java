@@ -97,7 +97,8 @@ record ClusterFacts(
                 },
                 status.quorate() && status.waitedInVain() ? missing(status, reports) : null,
                 sequencer.isQuorate(),
-                sequencer.trouble().orElse(null));
+                sequencer.trouble().orElse(null),
+                true);
     }
 
     /** The voters that were not heard since this node started; null if there are none. */

@@ -8,65 +8,93 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jpmxcfs.fuse.audit.Redactions;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.VerificationAsked;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.tree.ChecksumRestart;
 import org.jpmxcfs.materializer.tree.StateCut;
-import org.jpmxcfs.materializer.tree.Tree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Compares the trees of all nodes on request, contents included. The request is an entry: each node
  * that applies it takes a snapshot there, computes its digest in the background, and publishes it.
+ * A {@link ChecksumRestart} is such a request, since it discards what the checksums had shown.
  */
 final class ClusterVerification {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVerification.class);
     private static final int VALUE_BYTES = Long.BYTES + 32;
 
-    /**
-     * A node that has got an entry without its content, which was removed from the history, skips
-     * older requests: its state then was another one. If its clock is behind, they are dated in the
-     * future. Others answer, as clocks may differ.
-     */
-    private static final long REQUEST_MILLIS_MAX = TimeUnit.MINUTES.toMillis(2);
-
     record Result(long index, String digest) {}
+
+    /** This node's own digest, before it is published. */
+    private record Digest(long index, long treeVersion, String hex) {}
 
     private final int nodeId;
     private final Materializer materializer;
     private final Executor background;
-    private final Consumer<byte[]> publish;
+    private final Runnable computed;
+    private final AtomicReference<Digest> unpublished = new AtomicReference<>();
     private final Map<Integer, Result> results = new ConcurrentHashMap<>(); // by node id
+    private volatile long requestIndex; // of the newest request; 0 for none
     private long outvotedIndex; // loop thread only: entry of the last comparison that was lost
 
-    /** Starts without a comparison. */
+    /**
+     * Starts without a comparison.
+     *
+     * @param computed runs in the background when there is a digest for {@link #answer}
+     */
     ClusterVerification(
-            int nodeId, Materializer materializer, Executor background, Consumer<byte[]> publish) {
+            int nodeId, Materializer materializer, Executor background, Runnable computed) {
         this.nodeId = nodeId;
         this.materializer = materializer;
         this.background = background;
-        this.publish = publish;
+        this.computed = computed;
     }
 
     /** An entry was applied: starts a comparison if it asks for one. On the applying thread. */
     void applied(Entry entry) {
-        if (!(entry.mutation() instanceof VerificationAsked) || isOutdated(entry)) {
+        if (!(entry.mutation() instanceof VerificationAsked) && !ChecksumRestart.isIn(entry)) {
             return;
         }
         try {
             StateCut cut = materializer.cut();
-            background.execute(() -> finish(cut));
+            long treeVersion = materializer.tree().version();
+            requestIndex = cut.index();
+            background.execute(() -> compute(cut, treeVersion));
         } catch (IOException | RuntimeException e) {
             LOG.error("cannot take a snapshot for verification: {}", e.getMessage());
         }
     }
 
-    private boolean isOutdated(Entry request) {
-        return materializer.tree().checksum() == Tree.UNKNOWN_CHECKSUM
-                && Math.abs(System.currentTimeMillis() - request.timeMillis()) > REQUEST_MILLIS_MAX;
+    /**
+     * Returns the digest to publish for the newest request, once. Loop thread only, and only while
+     * this node has caught up with the leader.
+     *
+     * <p>There is none if a redaction has followed the request: this node may have got the earlier
+     * entries without their contents, so that its tree of that time was not that of the others.
+     */
+    Optional<byte[]> answer() {
+        Digest digest = unpublished.getAndSet(null);
+        if (digest == null
+                || digest.index != requestIndex
+                || Redactions.isRecordedAfter(materializer.tree(), digest.treeVersion)) {
+            return Optional.empty();
+        }
+        byte[] value =
+                ByteBuffer.allocate(VALUE_BYTES)
+                        .putLong(digest.index)
+                        .put(HexFormat.of().parseHex(digest.hex))
+                        .array();
+        received(nodeId, value);
+        return Optional.of(value);
+    }
+
+    /** A snapshot has replaced the tree, so a digest of the former one is not published. */
+    void replaced() {
+        requestIndex = 0;
     }
 
     /** Takes the digest of a member; malformed values are ignored. */
@@ -113,13 +141,13 @@ final class ClusterVerification {
         return isOutvoted;
     }
 
-    private void finish(StateCut open) {
+    private void compute(StateCut open, long treeVersion) {
         try (StateCut cut = open) {
-            byte[] digest = cut.digest();
-            byte[] value =
-                    ByteBuffer.allocate(VALUE_BYTES).putLong(cut.index()).put(digest).array();
-            received(nodeId, value);
-            publish.accept(value.clone());
+            if (cut.index() == requestIndex) { // a node that catches up passes many requests
+                String hex = HexFormat.of().formatHex(cut.digest());
+                unpublished.set(new Digest(cut.index(), treeVersion, hex));
+                computed.run();
+            }
         } catch (RuntimeException e) {
             LOG.error(
                     "the tree of this node cannot be compared, as it cannot be read: {}; run"

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares this node's state with that of the others, by checksums over all entries and their
  * outcomes as of common entries. Nodes that have applied the same entries alike have the same one;
- * once it differs it stays so. If a majority of the voters agrees and this node differs, it takes
- * no changes and asks for the state of another node.
+ * once it differs it stays so until it is restarted. If a majority of the voters agrees and this
+ * node differs, it takes no changes and asks for the state of another node.
  *
  * <p>This finds entries that were lost, changed, or applied by other rules. It does not find
  * damaged memory or a damaged database with the same history: only a digest over the state itself
@@ -98,7 +98,7 @@ final class Divergence {
 
     void onApplied(long index, long checksum) {
         if (checksum == Tree.UNKNOWN_CHECKSUM) {
-            own.clear(); // 'cluster status --verify' still compares the state itself
+            own.clear(); // until the checksum is restarted, which compares the state itself
         } else if (index % INTERVAL == 0) {
             own.put(index, checksum);
             if (own.size() > OWN_COUNT_MAX) {

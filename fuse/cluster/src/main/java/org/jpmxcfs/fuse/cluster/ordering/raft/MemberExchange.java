@@ -88,7 +88,7 @@ final class MemberExchange {
                         identity.nodeId(),
                         materializer,
                         watch,
-                        digest -> links.accept(DIGEST_KEY, digest));
+                        () -> loop.execute(this::publishDigest));
     }
 
     /** Passes the status entries of other members to these; before the links are opened. */
@@ -165,6 +165,7 @@ final class MemberExchange {
     /** A snapshot has replaced this member's state. */
     void replaced() {
         divergence.onReplaced();
+        verification.replaced();
         rejoin.finish();
         watch.execute(this::publishNewQuorum);
     }
@@ -192,6 +193,7 @@ final class MemberExchange {
                 watch.execute(this::publishReport);
             }
             divergence.compare();
+            publishDigest();
             if (verification.isOutvoted(voters)) {
                 divergence.requestResync(
                         "the contents of this node's tree differ from those of the majority as of entry "
@@ -202,6 +204,12 @@ final class MemberExchange {
         }
         if (reports.hasLinks()) {
             nextRound.set(EXCHANGE_NANOS, System.nanoTime());
+        }
+    }
+
+    private void publishDigest() {
+        if (sequencer.isQuorate() && !sequencer.isBehind()) {
+            verification.answer().ifPresent(digest -> links.accept(DIGEST_KEY, digest));
         }
     }
 

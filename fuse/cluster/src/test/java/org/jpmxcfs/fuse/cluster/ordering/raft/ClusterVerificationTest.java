@@ -2,15 +2,19 @@ package org.jpmxcfs.fuse.cluster.ordering.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.tree.ChecksumRestart;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,26 +24,89 @@ class ClusterVerificationTest {
     private static final int OWN = 1;
 
     private final ClusterVerification verification =
-            new ClusterVerification(OWN, null, Runnable::run, value -> {});
+            new ClusterVerification(OWN, null, Runnable::run, () -> {});
 
     @Test
-    void shouldSkipAnOldRequestOnlyAfterARemovedContent(@TempDir Path dataDir) throws Exception {
+    void shouldAnswerOnceWhateverTheClockAndUsersHaveWritten(@TempDir Path dataDir)
+            throws IOException {
         try (StoredNode node = StoredNode.open(dataDir)) {
-            List<byte[]> published = new ArrayList<>();
-            ClusterVerification own =
-                    new ClusterVerification(OWN, node.materializer, Runnable::run, published::add);
-            long now = System.currentTimeMillis();
-            Entry old = new Entry(1, 0, 0, 0, now - 600_000, new Mutation.VerificationAsked());
-            own.applied(old);
-            assertEquals(1, published.size(), "the clocks of nodes may differ");
-            node.write("f", "\32".repeat(3)); // as in place of a removed content
-            own.applied(old);
-            assertEquals(1, published.size());
-            own.applied(new Entry(2, 0, 0, 0, now, new Mutation.VerificationAsked()));
-            assertEquals(2, published.size());
-            own.applied(new Entry(3, 0, 0, 0, now + 600_000, new Mutation.VerificationAsked()));
-            assertEquals(2, published.size(), "old, and this node's clock is behind");
+            ClusterVerification own = of(node, Runnable::run);
+            node.write("f", "\32".repeat(3)); // looks like a removed content
+
+            ask(own, node, new Mutation.VerificationAsked());
+
+            assertTrue(own.answer().isPresent());
+            assertEquals(node.lastIndex(), own.index());
+            assertTrue(own.answer().isEmpty());
         }
+    }
+
+    @Test
+    void shouldCompareTheTreesAtARestartOfTheChecksum(@TempDir Path dataDir) throws IOException {
+        try (StoredNode node = StoredNode.open(dataDir)) {
+            ClusterVerification own = of(node, Runnable::run);
+
+            ask(own, node, ChecksumRestart.message(7, "node1"));
+
+            assertTrue(own.answer().isPresent());
+        }
+    }
+
+    @Test
+    void shouldNotAnswerARequestThatARedactionHasFollowed(@TempDir Path dataDir)
+            throws IOException {
+        try (StoredNode node = StoredNode.open(dataDir)) {
+            ClusterVerification own = of(node, Runnable::run);
+            String record = "priv/jpmxcfs/redacted/redaction-1";
+            node.files().makeDirectoriesAbove(record);
+
+            ask(own, node, new Mutation.VerificationAsked());
+            node.write(record, "{}");
+            assertTrue(own.answer().isEmpty());
+            assertEquals(0, own.index());
+
+            ask(own, node, new Mutation.VerificationAsked());
+            assertTrue(own.answer().isPresent());
+        }
+    }
+
+    @Test
+    void shouldNotAnswerForATreeThatWasReplaced(@TempDir Path dataDir) throws IOException {
+        try (StoredNode node = StoredNode.open(dataDir)) {
+            ClusterVerification own = of(node, Runnable::run);
+            ask(own, node, new Mutation.VerificationAsked());
+
+            own.replaced();
+
+            assertTrue(own.answer().isEmpty());
+        }
+    }
+
+    @Test
+    void shouldAnswerOnlyTheNewestRequest(@TempDir Path dataDir) throws IOException {
+        try (StoredNode node = StoredNode.open(dataDir)) {
+            List<Runnable> tasks = new ArrayList<>();
+            ClusterVerification own = of(node, tasks::add);
+            ask(own, node, new Mutation.VerificationAsked());
+            ask(own, node, new Mutation.VerificationAsked());
+
+            tasks.get(0).run();
+            assertTrue(own.answer().isEmpty());
+
+            tasks.get(1).run();
+            assertTrue(own.answer().isPresent());
+            assertEquals(node.lastIndex(), own.index());
+        }
+    }
+
+    private static ClusterVerification of(StoredNode node, Executor background) {
+        return new ClusterVerification(OWN, node.materializer, background, () -> {});
+    }
+
+    /** Applies a request that is dated 1970. */
+    private static void ask(ClusterVerification own, StoredNode node, Mutation request) {
+        node.submit(request);
+        own.applied(new Entry(node.lastIndex(), 0, 0, 0, 0, request));
     }
 
     /** The states of nodes 1, 2 and so on, each as ENTRY and a letter for its digest. */

@@ -1,0 +1,32 @@
+package org.jpmxcfs.materializer.tree;
+
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.model.RemovedText;
+
+/**
+ * The line of the cluster log at which every node restarts {@link Tree#checksum}.
+ *
+ * <p>Its text has the mask of a redaction on purpose. An older release cannot restart its checksum.
+ * The mask makes that checksum unknown, so it is not compared with the restarted ones.
+ */
+public final class ChecksumRestart {
+    private static final int PRIORITY_INFO = 6;
+    private static final String TAG = "jpmxcfs-checksum";
+    private static final String TEXT =
+            "restarting the checksum of the tree after removed content or masked text (<****>)";
+
+    private ChecksumRestart() {}
+
+    /** The line, as the daemon with this process id logs it. */
+    public static LogMessage message(int pid, String node) {
+        return new LogMessage(PRIORITY_INFO, pid, node, "root", TAG, TEXT);
+    }
+
+    /** Whether an entry is such a line. */
+    public static boolean isIn(Entry entry) {
+        return entry.mutation() instanceof LogMessage line
+                && line.tag().equals(TAG)
+                && RemovedText.isIn(line.text());
+    }
+}
