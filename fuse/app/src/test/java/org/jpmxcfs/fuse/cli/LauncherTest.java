@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.ControlServer;
@@ -46,6 +48,7 @@ class LauncherTest {
     @TempDir Path dir;
 
     private String mountTimeout = "" + SECONDS_MAX;
+    private String javaOptions = "";
     private Path crashes;
 
     @BeforeEach
@@ -383,6 +386,87 @@ class LauncherTest {
         assertFalse(other.out().contains(uses), other.out());
     }
 
+    /** With such code, Java dies of SIGILL after a move to an older processor. */
+    @Test
+    void shouldNeitherStoreNorLoadMachineCodeInTheCacheOfJava25() throws Exception {
+        // given
+        Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"25.0.3\"\n");
+        Path calls = dir.resolve("calls");
+        java(MAKE.replace(MAKES, "-XX:AOTCacheOutput=") + "echo \"$*\" >>" + calls);
+
+        // when
+        launch("--make-class-archive", "--local");
+        launch("mount", "--local", "--foreground");
+        launch("history");
+
+        // then
+        List<String> lines = Files.readAllLines(calls);
+        assertTrue(lines.get(0).contains("-XX:AOTCacheOutput="), lines::toString);
+        assertTrue(lines.get(lines.size() - 1).contains("-XX:AOTCache="), lines::toString);
+        for (String line : lines) {
+            assertTrue(line.contains(" -XX:-AOTAdapterCaching -XX:-AOTStubCaching "), line);
+        }
+    }
+
+    @Test
+    void shouldRenewAnArchiveOfClassesWhoseKeyHasNoFormat() throws Exception {
+        // given
+        java(MAKE + SAY);
+        launch("--make-class-archive", "--local");
+        Path key = dir.resolve("share/classes-17.jsa.key");
+        Files.writeString(key, Files.readString(key).replaceFirst("^format \\d+ ", ""));
+
+        // when
+        CommandRun before = launch("mount", "--local", "--foreground");
+        launch("--make-class-archive", "--local");
+        CommandRun after = launch("mount", "--local", "--foreground");
+
+        // then
+        assertFalse(before.out().contains("-XX:SharedArchiveFile="), before.out());
+        assertTrue(after.out().contains("-XX:SharedArchiveFile="), after.out());
+    }
+
+    @Test
+    void shouldBeginCommandsWithASmallHeapThatCanGrowOnALargeHost() throws Exception {
+        // given
+        realJava();
+
+        for (String command : List.of("history", "undo", "audit")) {
+            // when
+            String flags = launch(command).out();
+
+            // then
+            assertTrue(mebibytes("InitialHeapSize", flags) <= 256, command);
+            assertTrue(mebibytes("MaxNewSize", flags) <= 32, command);
+            assertTrue(mebibytes("MaxHeapSize", flags) >= 16 << 10, command);
+        }
+    }
+
+    @Test
+    void shouldRunACommandWithASmallLimitOfTheHeap() throws Exception {
+        realJava();
+        javaOptions = "-Xmx24m";
+
+        CommandRun run = launch("history");
+
+        assertEquals(0, run.status(), run::toString);
+        assertEquals(24, mebibytes("MaxHeapSize", run.out()));
+    }
+
+    /** The real Java on a host with 128 GiB, which only prints its settings. */
+    private void realJava() throws IOException {
+        java(
+                "exec "
+                        + System.getProperty("java.home")
+                        + "/bin/java -XX:MaxRAM=128g -XX:+PrintFlagsFinal $(printf '%s\\n' \"$@\" | grep ^-X) -version");
+    }
+
+    private static long mebibytes(String flag, String flags) {
+        Matcher value = Pattern.compile(" " + flag + " += (\\d+)").matcher(flags);
+        assertTrue(value.find(), flag);
+        return Long.parseLong(value.group(1)) >> 20;
+    }
+
     @Test
     void shouldHaveAnArchiveOfClassesForMembersOfAClusterAlone() throws Exception {
         // given
@@ -617,6 +701,7 @@ class LauncherTest {
         String path = dir.resolve("path") + ":" + System.getenv("PATH");
         builder.environment().put("PATH", path);
         builder.environment().put("JAVA_HOME", dir.resolve("java").toString());
+        builder.environment().put("JPMXCFS_JAVA_OPTS", javaOptions);
         builder.environment().put("JPMXCFS_MOUNT_TIMEOUT", mountTimeout);
         builder.environment().put("JPMXCFS_CRASH_DIR", crashes.toString());
         builder.environment().put("TMPDIR", dir.resolve("tmp").toString());
