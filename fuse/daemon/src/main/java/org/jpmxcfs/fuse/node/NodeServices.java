@@ -17,9 +17,11 @@ import org.jpmxcfs.fuse.control.ControlServer;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.health.HealthCheck;
 import org.jpmxcfs.fuse.health.HealthReport.Level;
+import org.jpmxcfs.fuse.health.JavaCheck;
 import org.jpmxcfs.fuse.http.MetricsServer;
 import org.jpmxcfs.fuse.http.RetriedServer;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
@@ -308,6 +310,10 @@ final class NodeServices extends NodePart {
         LinkRequests.Report report = history.report(REPORT_WITHIN);
         Health health =
                 HealthCheck.of(status(report), isOfSystem(), storage.files(null), findingCount);
+        long pid = ProcessHandle.current().pid();
+        health =
+                JavaCheck.addTo(
+                        health, DaemonCommands.ofProcess(pid, config.place(), config.data()));
         Optional<String> checkTrouble = history.checks().trouble();
         if (checkTrouble.isPresent()) {
             health = health.with(Level.WARNING, checkTrouble.get());
