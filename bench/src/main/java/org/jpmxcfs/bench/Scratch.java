@@ -15,6 +15,11 @@ public record Scratch(Path directory) implements AutoCloseable {
         return new Scratch(Files.createTempDirectory(place, "jpmxcfs-" + measurement + "-bench"));
     }
 
+    /** A directory in a tmpfs. */
+    public static Scratch inMemory() throws IOException {
+        return new Scratch(Files.createTempDirectory(Path.of("/dev/shm"), "jpmxcfs-"));
+    }
+
     /** Nothing may be mounted there any more. */
     @Override
     public void close() throws IOException {

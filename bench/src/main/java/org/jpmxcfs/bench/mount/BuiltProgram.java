@@ -1,10 +1,17 @@
 package org.jpmxcfs.bench.mount;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.bench.Scratch;
+import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import picocli.CommandLine.Option;
 
 /** The program under measurement, at the place where {@code bench/run} has built it. */
@@ -20,8 +27,9 @@ final class BuiltProgram {
     }
 
     /**
-     * Starts a daemon without a cluster and without the interface for Proxmox's tools, on processor
-     * 0. All its files are in {@code place}, its data in {@code data} there.
+     * Starts a daemon as the service does, on processor 0, without a cluster and without the
+     * interface for Proxmox's tools. Its files are in {@code place}, its data in {@code data}
+     * there.
      */
     Daemon start(Path place, List<String> options) throws IOException {
         return start(List.of("taskset", "-c", "0"), place, options);
@@ -30,14 +38,17 @@ final class BuiltProgram {
     private Daemon start(List<String> prefix, Path place, List<String> options) throws IOException {
         Path mountPoint = Files.createDirectories(place.resolve("mount"));
         Path log = place.resolve("log");
-        List<String> command = new ArrayList<>(prefix);
+        // The service writes its notes to /run, which is in memory.
+        Scratch run = Scratch.inMemory();
+        List<String> command = new ArrayList<>(List.of(serviceStart().toString()));
+        command.addAll(prefix);
         command.addAll(
                 List.of(
                         launcher(),
                         "mount",
                         mountPoint.toString(),
                         "--data-dir=" + place.resolve("data"),
-                        "--run-dir=" + place.resolve("run"),
+                        "--run-dir=" + run.directory(),
                         "--node=bench",
                         "--local",
                         "--no-ipc",
@@ -48,9 +59,29 @@ final class BuiltProgram {
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();
-        Daemon daemon = new Daemon(process, mountPoint);
+        Daemon daemon = new Daemon(process, mountPoint, Optional.of(run));
         daemon.awaitMount(log);
+        if (!isService(daemon, run.directory())) {
+            daemon.close();
+            throw new IOException("the service's code is not active:\n" + Files.readString(log));
+        }
         return daemon;
+    }
+
+    /** The script in the module whose {@code target} directory holds this class. */
+    private static Path serviceStart() {
+        URL classes = BuiltProgram.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(classes.toString()))
+                .getParent()
+                .resolveSibling("service/start.pl");
+    }
+
+    /** Only the service has notes, from its first answer on. On an older kernel it has none. */
+    private static boolean isService(Daemon daemon, Path runDir) {
+        return Files.exists(daemon.mountPoint().resolve(MountPoints.STATUS_FILE))
+                && ServiceUnit.runs(ServiceUnit.NAME, daemon.process().pid())
+                && (!KernelMounting.canSurviveKill()
+                        || Files.exists(runDir.resolve("jpmxcfs/unanswered")));
     }
 
     /** Starts such a daemon on all processors, as a service does. */

@@ -4,14 +4,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.util.Polling;
 
-/** A daemon under measurement, with its mount. */
-record Daemon(Process process, Path mountPoint) implements AutoCloseable {
+/**
+ * A daemon under measurement, with its mount.
+ *
+ * @param runDir is deleted when the daemon has stopped
+ */
+record Daemon(Process process, Path mountPoint, Optional<Scratch> runDir) implements AutoCloseable {
     private static final Duration START_WITHIN = Duration.ofMinutes(15);
     private static final long STOP_SECONDS_MAX = 20;
 
@@ -24,7 +30,7 @@ record Daemon(Process process, Path mountPoint) implements AutoCloseable {
                                 "taskset", "-c", "0", "bench/target/floor", mountPoint.toString())
                         .redirectError(log.toFile())
                         .start();
-        Daemon floor = new Daemon(process, mountPoint);
+        Daemon floor = new Daemon(process, mountPoint, Optional.empty());
         floor.awaitMount(log);
         return floor;
     }
@@ -66,6 +72,9 @@ record Daemon(Process process, Path mountPoint) implements AutoCloseable {
                     .waitFor();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+        if (runDir.isPresent()) {
+            runDir.get().close();
         }
     }
 }

@@ -1,7 +1,6 @@
 package org.jpmxcfs.bench.mount;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +42,7 @@ public final class MountBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (Scratch disk = Scratch.make("mount");
-                Scratch memory =
-                        new Scratch(Files.createTempDirectory(Path.of("/dev/shm"), "jpmxcfs-"));
+                Scratch memory = Scratch.inMemory();
                 Daemon daemon = program.start(disk.directory(), List.of());
                 Daemon floor = Daemon.floor(disk.directory());
                 Peer peer = Peer.startIfNamed(disk.directory().resolve("peer"))) {

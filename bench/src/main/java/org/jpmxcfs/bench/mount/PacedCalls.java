@@ -74,8 +74,7 @@ public final class PacedCalls {
             return;
         }
         // The client's own code must be compiled before, and not on a mount.
-        try (Scratch memory =
-                new Scratch(Files.createTempDirectory(Path.of("/dev/shm"), "jpmxcfs-"))) {
+        try (Scratch memory = Scratch.inMemory()) {
             measure(List.of(memory.directory()), CLIENT_WARM_UP * count, Duration.ZERO);
         }
         System.err.printf("paced calls begin in %d s%n", settleSeconds);

@@ -94,7 +94,7 @@ public final class ClusterBenchmark implements Callable<Integer> {
     public Integer call() throws Exception {
         printEnvironment();
         String options = "--durability=" + durability;
-        try (Cluster started = Cluster.of(ClusterBenchmark.class, 3, javaOptions, options);
+        try (Cluster started = Cluster.ofServices(ClusterBenchmark.class, 3, javaOptions, options);
                 MixedCluster beside = MixedCluster.ofPeers(3)) {
             cluster = started;
             peers = beside;

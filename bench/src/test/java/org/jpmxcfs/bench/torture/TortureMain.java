@@ -12,9 +12,17 @@ import picocli.CommandLine.Option;
 /** Kills a daemon under load for as long as one likes; {@code bench/run torture} starts it. */
 @Command(
         name = "torture",
-        description = "Kill a daemon under load, and look whether anything acknowledged is lost.",
+        description = {
+            "Kill a daemon under load, and look whether anything acknowledged is lost.",
+            "Then soak one daemon, and look whether its heap, descriptors, threads or files grow."
+        },
         mixinStandardHelpOptions = true,
-        footer = {"", "Example:", "  bench/run torture --kills=200 --seed=7"})
+        footer = {
+            "",
+            "Example:",
+            "  bench/run torture --kills=200 --seed=7",
+            "  bench/run torture --kills=0 --soak=1h"
+        })
 public final class TortureMain implements Callable<Integer> {
     @Option(
             names = "--seed",
@@ -28,10 +36,18 @@ public final class TortureMain implements Callable<Integer> {
             names = "--duration",
             paramLabel = "TIME",
             converter = TimeConverter.class,
-            description = "How long, such as 90s, 10m or 8h (default: 10m).")
+            description = "How long to kill, such as 90s, 10m or 8h (default: 10m).")
     private Duration duration = Duration.ofMinutes(10);
 
-    /** Runs it as its own program; the exit status is 1 when something was lost. */
+    @Option(
+            names = "--soak",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description =
+                    "How long to soak (default: a quarter of --duration; with --kills a few rounds).")
+    private Duration soak;
+
+    /** Runs it as its own program; the exit status is 1 when something was lost or leaked. */
     public static void main(String[] args) {
         System.exit(new CommandLine(new TortureMain()).execute(args));
     }
@@ -40,7 +56,7 @@ public final class TortureMain implements Callable<Integer> {
     public Integer call() throws Exception {
         System.out.println("torture: seed " + seed);
         try (Torture torture = new Torture(Daemon.of(TortureMain.class), seed)) {
-            torture.run(kills, duration);
+            torture.run(kills, duration, soakTime());
             System.out.println("torture: " + torture.tally());
             return 0;
         } catch (AssertionError loss) {
@@ -48,6 +64,13 @@ public final class TortureMain implements Callable<Integer> {
             loss.printStackTrace(System.out);
             return 1;
         }
+    }
+
+    private Duration soakTime() {
+        if (soak != null) {
+            return soak;
+        }
+        return kills == Integer.MAX_VALUE ? duration.dividedBy(4) : Duration.ZERO;
     }
 
     /** Reads a number with a unit. */

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.control.ControlClient;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.control.StartingException;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
+import org.jpmxcfs.fuse.mount.kernel.KernelMounting;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.fuse.testing.Checkout;
@@ -33,6 +35,9 @@ public final class Daemon implements AutoCloseable {
     /** The built application. */
     public static final Path BUILT = Checkout.FUSE.resolve("target/jpmxcfs");
 
+    /** Runs the command that follows it as the service does. */
+    public static final Path SERVICE_START = Checkout.FUSE.resolveSibling("bench/service/start.pl");
+
     /** Commands that the launcher takes part in, or that look for processes with open files. */
     private static final Set<String> OF_ITS_OWN =
             Set.of("mount", "umount", "status", "health", "check", "service");
@@ -47,6 +52,7 @@ public final class Daemon implements AutoCloseable {
     private final Map<String, String> environment = new HashMap<>();
     private final List<String> options = new ArrayList<>();
     private Path program = launcher();
+    private boolean isService;
     private Process foreground;
 
     private Daemon(Path root, List<String> entering, String... identity) {
@@ -93,6 +99,12 @@ public final class Daemon implements AutoCloseable {
     /** Gives these options to each start. */
     public Daemon with(String... always) {
         options.addAll(List.of(always));
+        return this;
+    }
+
+    /** Lets each start in the foreground run the code that is active only under the unit. */
+    public Daemon asService() {
+        isService = true;
         return this;
     }
 
@@ -191,6 +203,26 @@ public final class Daemon implements AutoCloseable {
                     assertTrue(foreground.isAlive(), () -> "ended: " + foregroundErr());
                     return Files.readString(foregroundOut).contains("jpmxcfs: mounted on " + mount);
                 });
+        if (isService) {
+            requireService();
+        }
+    }
+
+    /** Only the service maps the notes. With libfuse or on an older kernel there are none. */
+    private void requireService() {
+        assertTrue(ServiceUnit.runs(ServiceUnit.NAME, foreground.pid()), "not in the unit's group");
+        if (KernelMounting.canSurviveKill() && !options.contains("libfuse")) {
+            String maps = "/proc/" + foreground.pid() + "/maps";
+            assertEquals(
+                    0,
+                    CommandRun.of("grep", "-qF", "/" + notes().getFileName(), maps).status(),
+                    () -> "the service's code is not active: " + foregroundErr());
+        }
+    }
+
+    /** The file in which the service notes the changes whose clients have no answer yet. */
+    Path notes() {
+        return beside("run/jpmxcfs/unanswered");
     }
 
     /** Sets a variable for starts in the foreground. */
@@ -202,6 +234,9 @@ public final class Daemon implements AutoCloseable {
     public void launchInForeground(String... options) throws IOException {
         List<String> command = mountCommand(options);
         command.add("--foreground");
+        if (isService) {
+            command.add(entering.size(), SERVICE_START.toString());
+        }
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectOutput(foregroundOut.toFile())

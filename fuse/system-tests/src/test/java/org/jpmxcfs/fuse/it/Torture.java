@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.testing.Until;
 /**
  * {@code kill -9} of a daemon at random instants while several programs write through its mount;
  * after each start, what is there is compared with what they were told and with what was under way.
+ * A {@link Soak} follows.
  */
 public final class Torture implements AutoCloseable {
     private static final int CLIENTS = 4;
@@ -38,21 +39,28 @@ public final class Torture implements AutoCloseable {
     }
 
     private final Daemon daemon;
+    private final Soak soak;
     private final Random random;
     private final List<TortureClient> clients = new ArrayList<>();
     private final int[] kills = new int[Instant.values().length];
 
-    /** Works on a daemon that is not started yet. */
+    /** Works on a daemon that is not started yet, and runs it as the service does. */
     public Torture(Daemon daemon, long seed) throws IOException {
-        this.daemon = daemon;
+        this.daemon = daemon.asService();
+        this.soak = new Soak(daemon);
         this.random = new Random(seed);
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new TortureClient(daemon.mount(), i, seed));
         }
     }
 
-    /** Returns after so many kills or so much time, with the daemon stopped and nothing lost. */
-    public void run(int killsMax, Duration time) throws Exception {
+    /**
+     * Returns with the daemon stopped, nothing lost and nothing leaked.
+     *
+     * @param time ends the kills, unless their number does
+     * @param soakTime the least that the soak takes; it always has some rounds
+     */
+    public void run(int killsMax, Duration time, Duration soakTime) throws Exception {
         long deadlineNanos = System.nanoTime() + time.toNanos();
         start();
         Files.createDirectory(daemon.mount("nodes"));
@@ -78,7 +86,12 @@ public final class Torture implements AutoCloseable {
             }
         }
         daemon.umount();
+        daemon.requireIntact(); // before the soak deletes the old entries
+        soak.run(soakTime);
+        verify();
+        daemon.umount();
         daemon.requireIntact();
+        System.out.println("torture: " + soak.tally());
     }
 
     /** What was done so far. */

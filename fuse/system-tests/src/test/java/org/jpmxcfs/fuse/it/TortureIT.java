@@ -28,7 +28,7 @@ class TortureIT {
         try (Torture torture =
                 new Torture(Daemon.of(getClass()).with("--binding", binding()), seed)) {
             // when, then
-            torture.run(KILLS, Duration.ofMinutes(9));
+            torture.run(KILLS, Duration.ofMinutes(9), Duration.ZERO);
             System.out.println("TortureIT: " + torture.tally());
         }
     }

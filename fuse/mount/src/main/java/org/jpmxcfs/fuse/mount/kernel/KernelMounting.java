@@ -47,6 +47,11 @@ public record KernelMounting(
         return KernelVersion.RUNNING.isSupported();
     }
 
+    /** Whether this kernel lets a mount with notes outlast a kill of its process. */
+    public static boolean canSurviveKill() {
+        return KernelVersion.RUNNING.canRepeatRequests();
+    }
+
     /**
      * Mounts and starts to serve. The mount is usable when this returns.
      *

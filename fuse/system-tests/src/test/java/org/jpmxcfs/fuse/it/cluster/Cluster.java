@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -58,12 +59,24 @@ public final class Cluster implements AutoCloseable {
     static Cluster ofOne(
             Class<?> test, int hostCount, String javaOptions, Seed seed, String... options)
             throws IOException {
+        return ofOne(test, hostCount, javaOptions, daemon -> {}, seed, options);
+    }
+
+    private static Cluster ofOne(
+            Class<?> test,
+            int hostCount,
+            String javaOptions,
+            Consumer<Daemon> setUp,
+            Seed seed,
+            String... options)
+            throws IOException {
         Path root = Workplace.fresh(test);
         Cluster cluster = new Cluster(root, Lan.of(test, hostCount + 1));
         try {
             for (int i = 1; i <= hostCount; i++) {
                 Path own = root.resolve("node" + i);
                 cluster.members.add(new Member(cluster.lan.host(i), own, javaOptions, options));
+                setUp.accept(cluster.member(i).daemon());
             }
             Member first = cluster.member(1);
             seed.sow(first);
@@ -97,9 +110,19 @@ public final class Cluster implements AutoCloseable {
     /** The same, with daemons that are started with these options. */
     public static Cluster of(Class<?> test, int count, String javaOptions, String... options)
             throws IOException {
-        Cluster cluster = ofOne(test, count, javaOptions, first -> {}, options);
+        return joined(ofOne(test, count, javaOptions, first -> {}, options));
+    }
+
+    /** The same, with daemons that run as the service does. */
+    public static Cluster ofServices(
+            Class<?> test, int count, String javaOptions, String... options) throws IOException {
+        return joined(ofOne(test, count, javaOptions, Daemon::asService, first -> {}, options));
+    }
+
+    /** Lets all other hosts join the first, and starts their daemons. */
+    private static Cluster joined(Cluster cluster) throws IOException {
         try {
-            for (int i = 2; i <= count; i++) {
+            for (int i = 2; i <= cluster.members.size(); i++) {
                 cluster.join(i, cluster.invite(i)).requireSuccess();
                 cluster.member(i).launch(); // while the next one joins
             }

@@ -28,7 +28,9 @@ final class ClusterCoherence implements AutoCloseable {
         for (int share = 0; share < CoherencePlan.SHARES; share++) {
             boards.add(Board.at(Files.createDirectory(place(share)).resolve("board")));
         }
-        cluster = Cluster.of(ClusterCoherence.class, MEMBERS, Cluster.SMALL, "--binding=kernel");
+        cluster =
+                Cluster.ofServices(
+                        ClusterCoherence.class, MEMBERS, Cluster.SMALL, "--binding=kernel");
     }
 
     /** Runs with its own files in an empty directory and returns the counts. */

@@ -1,11 +1,14 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.jpmxcfs.fuse.mount.ChangeScope;
 import org.jpmxcfs.log.model.Location;
@@ -33,7 +36,14 @@ final class MountCoherence implements Editor {
         Path mount = Files.createDirectories(place.resolve("mnt"));
         Board board = Board.at(place.resolve("board"));
         CoherenceCounts counts = new CoherenceCounts();
-        try (ServedTree served = ServedTree.mount(mount, kind, kernel)) {
+        Path notes = Files.createDirectories(place.resolve("notes")); // as the service has them
+        try (ServedTree served =
+                new ServedTree(
+                        kind,
+                        Optional.of(notes),
+                        kernel,
+                        settings -> settings.mount(mount, kernel))) {
+            assertEquals(kernel.canRepeatRequests(), Files.exists(notes.resolve("unanswered")));
             MountCoherence others = new MountCoherence(served);
             for (CoherencePlan plan : CoherencePlan.values()) {
                 others.require(new Mutation.MakeDirectory(Location.of(plan.directory())));
