@@ -10,7 +10,7 @@ OFFER = re.compile(
     r"'(?P<proxmox>(?:qm|pct) (?:migrate|delsnapshot|disk|move-volume|set|shutdown) [^']*)'(?: on (?P<node>node\d))?"
     r"|'jpmxcfs undo (?P<undo>[^']*)'(?P<stopped>[^']* while the guest is stopped)?"
 )
-RUNNING = re.compile(r"(vm|ct) (\d+) is running")
+RUNNING = re.compile(r"(vm|ct) (\d+)(?: is running|: Proxmox refuses: .*; stop the guest)")
 # No plan stands behind these, so no refusal may name them.
 UNPLANNED = re.compile(r"--without-api|'jpmxcfs restore [^']*--at=\d+'")
 
