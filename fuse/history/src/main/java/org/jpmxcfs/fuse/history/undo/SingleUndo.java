@@ -240,11 +240,16 @@ final class SingleUndo {
         return leadsBack(plan) ? Optional.of(new Way(advice, plan)) : Optional.empty();
     }
 
-    /** Whether a plan repairs everything, and removes no later guest, user or disk. */
+    /** Whether a plan repairs all, and removes no earlier file and no later guest, user or disk. */
     private boolean leadsBack(UndoPlan plan) {
         Set<String> removed = new HashSet<>();
+        List<String> earlier =
+                change.files().stream().flatMap(it -> it.pathBefore().stream()).toList();
         for (Action action : plan.files().actions()) {
             removed.addAll(attachedBetween(action.path(), action.wanted(), action.present()));
+            if (action.kind() == RestorationPlan.Kind.DELETE && earlier.contains(action.path())) {
+                removed.add(action.path());
+            }
         }
         // The planned files do not show that a user gives way to an earlier one of the same name.
         dependents.values().forEach(dependent -> removed.addAll(createdBy(dependent)));

@@ -220,6 +220,20 @@ class DependenceTest {
     }
 
     @Test
+    void shouldNotOfferToDeleteAFileThatCameBackAfterARename() throws IOException {
+        String edited = "[OPTIONS]~enable: 1~policy_in: ACCEPT";
+        save(FIREWALL, "[OPTIONS]~enable: 1");
+        long edit = save(FIREWALL, edited);
+        bench.byHand(files -> files.move(FIREWALL, FIREWALL + ".old"));
+        save(FIREWALL, edited);
+
+        assertFalse(bench.refusal(edit).contains("--cascade"), bench.refusal(edit));
+        assertTrue(refusal(edit).offer().isEmpty());
+        bench.carryOut(cascading(false, edit));
+        assertEquals("(missing)", bench.text(FIREWALL));
+    }
+
+    @Test
     void shouldBlameTheCreationOfAnObjectThatExistsAgain() throws IOException {
         save(USERS, BEN + "group:dev::old:");
         long removed = save(USERS, BEN);

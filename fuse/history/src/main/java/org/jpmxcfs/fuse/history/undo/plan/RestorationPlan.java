@@ -404,9 +404,7 @@ public final class RestorationPlan {
         return !members(present).isEmpty() && !members(present).equals(members(other));
     }
 
-    /**
-     * Whether corosync.conf names the same nodes afterwards, and is neither removed nor emptied.
-     */
+    /** Whether corosync.conf keeps its nodes, and is neither removed nor emptied. */
     public boolean keepsMembers() {
         return actions.stream()
                 .filter(it -> it.path.equals(CorosyncConf.PATH))
