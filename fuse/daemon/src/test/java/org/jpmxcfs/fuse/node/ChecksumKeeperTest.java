@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.status.OrderStatus;
@@ -30,7 +31,7 @@ class ChecksumKeeperTest {
     private StoredNode node;
     private ChecksumKeeper keeper;
     private volatile OrderStatus status = OrderStatus.alone(OrderStatus.Mode.LOCAL);
-    private volatile long nanos;
+    private final AtomicLong nanos = new AtomicLong();
     private volatile boolean isQuorate = true;
     private volatile boolean isBehind;
 
@@ -55,7 +56,7 @@ class ChecksumKeeperTest {
                         return isBehind;
                     }
                 };
-        keeper = new ChecksumKeeper("node1", this::tree, sequencer, () -> status, () -> nanos);
+        keeper = new ChecksumKeeper("node1", this::tree, sequencer, () -> status, nanos::get);
     }
 
     @AfterEach
@@ -71,7 +72,7 @@ class ChecksumKeeperTest {
         keeper.start();
         Until.holds("the checksum is known", this::isKnown);
 
-        nanos += ChecksumKeeper.PAUSE_NANOS;
+        nanos.addAndGet(ChecksumKeeper.PAUSE_NANOS);
         node.write("f", "\32\32");
         Until.holds("the checksum is known again", this::isKnown);
     }
@@ -109,7 +110,7 @@ class ChecksumKeeperTest {
         logMaskedText();
         assertFalse(restarts());
 
-        nanos += ChecksumKeeper.PAUSE_NANOS;
+        nanos.addAndGet(ChecksumKeeper.PAUSE_NANOS);
         assertTrue(restarts());
     }
 
@@ -129,13 +130,13 @@ class ChecksumKeeperTest {
     @Test
     void shouldLeaveEachLossToTheLeaderAtFirst() throws IOException {
         status = raft("follower", "'term':1,'restartsChecksum':true");
-        nanos += ChecksumKeeper.FOLLOWER_DELAY_NANOS;
+        nanos.addAndGet(ChecksumKeeper.FOLLOWER_DELAY_NANOS);
         logMaskedText();
         keeper.checksumLost();
 
         assertFalse(restarts());
 
-        nanos += ChecksumKeeper.FOLLOWER_DELAY_NANOS;
+        nanos.addAndGet(ChecksumKeeper.FOLLOWER_DELAY_NANOS);
         assertTrue(restarts());
     }
 
