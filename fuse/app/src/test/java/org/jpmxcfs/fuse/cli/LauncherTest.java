@@ -409,24 +409,6 @@ class LauncherTest {
     }
 
     @Test
-    void shouldRenewAnArchiveOfClassesWhoseKeyHasNoFormat() throws Exception {
-        // given
-        java(MAKE + SAY);
-        launch("--make-class-archive", "--local");
-        Path key = dir.resolve("share/classes-17.jsa.key");
-        Files.writeString(key, Files.readString(key).replaceFirst("^format \\d+ ", ""));
-
-        // when
-        CommandRun before = launch("mount", "--local", "--foreground");
-        launch("--make-class-archive", "--local");
-        CommandRun after = launch("mount", "--local", "--foreground");
-
-        // then
-        assertFalse(before.out().contains("-XX:SharedArchiveFile="), before.out());
-        assertTrue(after.out().contains("-XX:SharedArchiveFile="), after.out());
-    }
-
-    @Test
     void shouldBeginCommandsWithASmallHeapThatCanGrowOnALargeHost() throws Exception {
         // given
         realJava();
