@@ -31,8 +31,8 @@ final class RollingChecksum {
     }
 
     /**
-     * Begins anew at a {@link ChecksumRestart}. It begins with numbers of the tree that no
-     * redaction changes, so that trees of different shapes still have different checksums.
+     * Reseeds the checksum at a {@link ChecksumRestart}. No redaction changes the values of the
+     * seed, and trees of different shapes still get different checksums.
      */
     void restart(long index, long treeVersion, int nodeCount, long totalBytes) {
         value = index;

@@ -33,7 +33,7 @@ public final class Redactions {
         return name.startsWith(RECORD);
     }
 
-    /** Whether a tree has got a redaction since it had this version. */
+    /** Whether a redaction was recorded after this version of the tree. */
     public static boolean isRecordedAfter(Tree tree, long version) {
         Attributes directory = tree.find(DIRECTORY);
         return directory != null

@@ -156,7 +156,7 @@ final class Soak {
         };
     }
 
-    /** Without the cache of recent paths. The histogram begins with a full collection. */
+    /** Without the cache of recent paths. The histogram triggers a full collection. */
     private long liveHeapBytes() throws IOException {
         String histogram =
                 CommandRun.of(
@@ -186,7 +186,7 @@ final class Soak {
             try {
                 count += Files.readSymbolicLink(descriptor).endsWith("comm") == ofClients ? 1 : 0;
             } catch (NoSuchFileException closed) {
-                // It counts no more.
+                // A closed descriptor is not counted.
             }
         }
         return count;
@@ -210,7 +210,7 @@ final class Soak {
         return files;
     }
 
-    /** Unlike {@link Files#walk}, this passes over what the daemon deletes meanwhile. */
+    /** Unlike {@link Files#walk}, this skips files that the daemon deletes meanwhile. */
     private static void addFiles(File file, List<Path> files) {
         files.add(file.toPath());
         File[] children = file.listFiles();
