@@ -112,9 +112,7 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
                 }
                 if (actual != written) {
                     // The version and time of the root say whose tree leads: those are edited.
-                    if (isOneBitOff
-                            || row.inode() == 0
-                            || !RowSum.isOneBitOff(written, actual, row)) {
+                    if (row.inode() == 0 || !RowSum.isOneBitOff(written, actual, row)) {
                         return Kind.EDITED;
                     }
                     isOneBitOff = true;

@@ -8,7 +8,7 @@ import org.jpmxcfs.materializer.sqlite.DatabaseFiles.Shape;
 
 /**
  * The write-ahead log that a killed process leaves beside its database. SQLite would apply it to
- * any file with the same name: an older copy of the database would be reverted or corrupted.
+ * any file with the same name: a copy of the database would be reverted or corrupted.
  */
 public final class OrphanedWal {
     private OrphanedWal() {}
@@ -31,7 +31,7 @@ public final class OrphanedWal {
     private static Optional<DatabasePosition> compare(Path database) {
         try (Connection file = SqliteConnections.frozenReader(database)) {
             return switch (Schema.kind(file)) {
-                case OURS -> olderThanLog(DatabasePosition.read(file), database);
+                case OURS -> compareWithLog(DatabasePosition.read(file), database);
                 // We write no log before our tables are in the file.
                 case PMXCFS ->
                         DatabaseOrigin.isSound(file) && !isOfPmxcfs(database)
@@ -46,15 +46,27 @@ public final class OrphanedWal {
         }
     }
 
-    /** The file alone must reach the entry that it held at the last checkpoint. */
-    private static Optional<DatabasePosition> olderThanLog(DatabasePosition alone, Path database)
+    /**
+     * The file alone lies between the last checkpoint and the end of its own log. A commit can set
+     * or clear the journal of a database, but never exchanges it.
+     */
+    private static Optional<DatabasePosition> compareWithLog(DatabasePosition alone, Path database)
             throws SQLException {
         try (Connection both = SqliteConnections.reader(database)) {
             DatabasePosition continued = DatabasePosition.read(both);
-            boolean isOlder =
-                    alone.journalId().equals(continued.journalId())
-                            && alone.appliedIndex() < DatabasePosition.checkpointedIndex(both);
-            return isOlder ? Optional.of(continued) : Optional.empty();
+            if (!alone.journalId().equals(continued.journalId())) {
+                boolean isExchanged =
+                        alone.journalId().isPresent() && continued.journalId().isPresent();
+                if (isExchanged) {
+                    return Optional.of(continued);
+                }
+            } else if (alone.appliedIndex() < DatabasePosition.checkpointedIndex(both)) {
+                return Optional.of(continued);
+            }
+            // A stale log, which a copy has left behind, says nothing about the newest state.
+            return alone.appliedIndex() > continued.appliedIndex()
+                    ? Optional.of(DatabasePosition.NONE)
+                    : Optional.empty();
         }
     }
 

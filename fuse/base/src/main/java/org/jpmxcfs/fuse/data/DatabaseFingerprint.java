@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.data;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -8,7 +9,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.SystemError;
 import org.jpmxcfs.log.util.FileTree;
@@ -23,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * programs. Without the record a start only knows less.
  *
  * <p>The file has one line: whether the database was closed cleanly, the journal that continues it,
- * an entry that it held at least, and its time and size, 0 unless it was closed.
+ * an entry that it held at least, its time and size, 0 unless it was closed, and a checksum of
+ * those five words. Older versions write no checksum.
  *
  * <p>A backup of the directory brings an older record with it. So the entry is also the name of an
  * empty file, {@code .reached/JOURNAL.INDEX}: unpacking a backup adds a file there, and removes
@@ -32,7 +36,9 @@ import org.slf4j.LoggerFactory;
 final class DatabaseFingerprint {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseFingerprint.class);
     private static final String CLOSED = "closed";
-    private static final String LINE = "\\w+ [0-9a-f-]{36} \\d{1,18}( -?\\d+){2}";
+    private static final Pattern LINE =
+            Pattern.compile(
+                    "(?<words>\\w+ [0-9a-f-]{36} \\d{1,18}(?: -?\\d+){2})(?: (?<checksum>\\w+))?");
 
     private final Path file;
     private final Path database;
@@ -112,11 +118,17 @@ final class DatabaseFingerprint {
         }
     }
 
-    /** The words of the file; none if it is missing or damaged. */
+    /** The words of the file before the checksum; none if it is missing or damaged. */
     private List<String> read() {
         try {
-            String line = Files.readString(file).strip();
-            return line.matches(LINE) ? List.of(line.split(" ")) : List.of();
+            Matcher line = LINE.matcher(Files.readString(file).strip());
+            if (!line.matches()) {
+                return List.of();
+            }
+            String words = line.group("words");
+            String checksum = line.group("checksum");
+            boolean isIntact = checksum == null || checksum.equals(checksumOf(words));
+            return isIntact ? List.of(words.split(" ")) : List.of();
         } catch (IOException none) {
             return List.of();
         }
@@ -174,7 +186,15 @@ final class DatabaseFingerprint {
     }
 
     private void write(List<String> words) throws IOException {
-        Files.writeString(file, String.join(" ", words) + "\n");
+        String line = String.join(" ", words);
+        Files.writeString(file, line + " " + checksumOf(line) + "\n");
+    }
+
+    /** A flipped digit of the entry would make a database that lags look like an older copy. */
+    private static String checksumOf(String line) {
+        CRC32C crc = new CRC32C();
+        crc.update(line.getBytes(StandardCharsets.US_ASCII));
+        return Long.toHexString(crc.getValue());
     }
 
     private boolean hasLog() {

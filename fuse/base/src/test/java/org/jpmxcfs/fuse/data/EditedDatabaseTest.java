@@ -107,6 +107,22 @@ class EditedDatabaseTest {
     }
 
     @Test
+    void shouldReadTheRecordOfAnOlderVersionThatHasNoChecksum() throws Exception {
+        // given
+        Path record = dir.resolve(".written");
+        String line = Files.readString(record);
+
+        // when
+        Files.writeString(record, line.substring(0, line.lastIndexOf(' ')) + "\n");
+
+        // then
+        assertEquals(5, Files.readString(record).split(" ").length);
+        assertEquals(
+                DatabaseFingerprint.Trace.UNTOUCHED,
+                new DatabaseFingerprint(new DataDirectory(dir)).trace());
+    }
+
+    @Test
     void shouldPredictAStartByChangesThatOnlyTheJournalHas() throws Exception {
         // given the files after a crash
         byte[] behind = Files.readAllBytes(database);
@@ -305,12 +321,13 @@ class EditedDatabaseTest {
     }
 
     @Test
-    void shouldRebuildWhereASingleBitDiffersAfterACrash() throws Exception {
+    void shouldRebuildWhereRowsDifferByASingleBitAfterACrash() throws Exception {
         // given
         Files.delete(dir.resolve(".written"));
 
         // when
         flipOneBitOf("dir: local");
+        flipOneBitOf("cores: 2");
 
         // then
         try (StoredNode node = open()) {

@@ -120,6 +120,67 @@ class PutBackDatabaseTest {
         assertCalm("dir: 2");
     }
 
+    /** A copy over an older copy deletes nothing, so the older log remains. */
+    @Test
+    void shouldCatchUpBesideAStaleLog() throws IOException {
+        // given
+        try (StoredNode node = StoredNode.withoutTimedFlush(dir)) {
+            node.write("storage.cfg", "dir: old");
+            node.materializer.flush();
+            Files.copy(dir.resolve("config.db-wal"), saved);
+            node.write("storage.cfg", "dir: stored");
+            node.materializer.flush();
+            node.write("storage.cfg", "dir: only in the journal");
+            node.copyTo(killed);
+        }
+
+        // when
+        Files.copy(saved, killed.resolve("config.db-wal"), StandardCopyOption.REPLACE_EXISTING);
+
+        // then
+        assertCalm("dir: only in the journal");
+    }
+
+    @Test
+    void shouldNotApplyItsLogToTheDatabaseOfAnotherNode(@TempDir Path other) throws Exception {
+        // given
+        try (StoredNode node = StoredNode.open(other)) {
+            node.write("storage.cfg", "dir: other node");
+        }
+        Files.copy(other.resolve("config.db"), saved);
+        try (StoredNode node = StoredNode.withoutTimedFlush(dir)) {
+            node.write("storage.cfg", "dir: in the log");
+            try (Connection reader = DriverManager.getConnection("jdbc:sqlite:" + database);
+                    Statement statement = reader.createStatement()) {
+                statement.execute("BEGIN");
+                statement.execute("SELECT count(*) FROM tree"); // prevents the checkpoint
+                node.materializer.flush();
+                node.copyTo(killed);
+            }
+        }
+
+        // when, then
+        assertTaken("1 changed, 0 added, 0 removed", "dir: other node");
+    }
+
+    @Test
+    void shouldCatchUpWhereADigitOfTheRecordedEntryHasFlipped() throws IOException {
+        // given
+        try (StoredNode node = StoredNode.withoutTimedFlush(dir)) {
+            node.write("storage.cfg", "dir: only in the journal");
+            node.copyTo(killed);
+        }
+        Path record = new DataDirectory(killed).fingerprint();
+        String line = Files.readString(record);
+        assertTrue(line.contains(" 3 "), line);
+
+        // when
+        Files.writeString(record, line.replace(" 3 ", " 7 "));
+
+        // then
+        assertCalm("dir: only in the journal");
+    }
+
     /** As after a crash of {@code db import}, which puts the journal aside and then its base. */
     @Test
     void shouldKeepWhatAJournalBeganWithThatWasPutAside() throws IOException {
