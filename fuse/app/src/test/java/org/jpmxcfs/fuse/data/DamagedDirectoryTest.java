@@ -101,6 +101,22 @@ class DamagedDirectoryTest {
         assertEquals(Optional.empty(), note.warning());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "no database"})
+    void shouldPredictTheStartWithAFileThatIsNoDatabase(String content) throws IOException {
+        // given
+        runAndWrite(OPTIONS, "de");
+        Files.writeString(dir.resolve("config.db"), content);
+
+        // when
+        CommandRun checked = run("db", "check", "--corosync-conf=" + temp.resolve("none"));
+
+        // then
+        assertEquals(1, checked.status());
+        assertContains(checked.out(), "damage: ", "next start: ", "the tree as of entry 3");
+        assertContains(startWith("de"), "the tree as of entry 3");
+    }
+
     @Test
     void shouldRebuildFromTheJournalAloneIfItBeganEmpty() throws IOException {
         // given

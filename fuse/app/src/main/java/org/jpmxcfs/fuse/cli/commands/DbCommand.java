@@ -41,6 +41,7 @@ import org.jpmxcfs.materializer.sqlite.Backups;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.materializer.sqlite.DatabaseOrigin;
 import org.jpmxcfs.materializer.sqlite.Finding;
+import org.jpmxcfs.materializer.sqlite.StoreException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -351,10 +352,9 @@ public final class DbCommand extends CommandGroup {
         DatabaseOrigin.Kind origin;
         try (ReadableDatabase readable = ReadableDatabase.of(database)) {
             findings =
-                    Files.exists(database)
-                            ? DatabaseCheck.check(readable.path())
-                            : List.of(
-                                    new Finding(Finding.Severity.DAMAGE, database + " is missing"));
+                    file == null
+                            ? findingsOfNode(readable.path())
+                            : DatabaseCheck.check(readable.path());
             origin = DatabaseOrigin.of(readable.path()).kind();
         }
         boolean isDamaged =
@@ -371,6 +371,23 @@ public final class DbCommand extends CommandGroup {
             }
         }
         return isDamaged ? 1 : 0;
+    }
+
+    /**
+     * A node's file that is no database is a finding, so that the next start is still predicted.
+     */
+    private static List<Finding> findingsOfNode(Path database) throws StoreException {
+        if (Files.notExists(database)) {
+            return List.of(new Finding(Finding.Severity.DAMAGE, database + " is missing"));
+        }
+        try {
+            return DatabaseCheck.check(database);
+        } catch (StoreException e) {
+            if (e.reason() != StoreException.Reason.DAMAGED) {
+                throw e;
+            }
+            return List.of(new Finding(Finding.Severity.DAMAGE, e.fault()));
+        }
     }
 
     private record Checked(
