@@ -76,6 +76,21 @@ class RecoveryPropertyTest {
         assertTrue(failures.isEmpty(), () -> report(failures, judgedCounts));
     }
 
+    /** The start of this member finds only the later of two gaps, which a repair could remove. */
+    @Test
+    void shouldAdviseNoRepairThatAnEarlierGapPrevents() throws IOException {
+        // given
+        NodeLife.Origins origins = NodeLife.Origins.in(temp.resolve("origins"));
+        RecoveryCase twoGaps = new RecoveryCase(500_120, temp.resolve("case"), origins);
+
+        // when
+        Map<RecoveryProperty, Boolean> results = twoGaps.run();
+
+        // then
+        assertTrue(twoGaps.transcript().contains("no repair can help"), twoGaps::transcript);
+        assertFalse(results.containsValue(false), twoGaps::transcript);
+    }
+
     private static String report(
             Map<RecoveryProperty, List<Failure>> failures,
             Map<RecoveryProperty, Integer> judgedCounts) {

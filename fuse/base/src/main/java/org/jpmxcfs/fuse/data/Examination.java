@@ -228,9 +228,14 @@ public final class Examination {
             obstacle = survey.fault();
             survey.checkAfter(rebuiltIndex.orElse(JournalSurvey.NEWEST_ONLY));
         }
+        // In the usual case, Raft itself reads the entries after a member's outline.
+        boolean isUsualStart =
+                depth == Depth.START
+                        && rebuiltIndex.isEmpty()
+                        && survey.inventory().gaps().isEmpty();
         if (depth == Depth.WHOLE) {
             survey.checkAfter(-1);
-        } else if (member.isPresent() && (depth != Depth.START || rebuiltIndex.isPresent())) {
+        } else if (member.isPresent() && !isUsualStart) {
             survey.checkAfter(member.get().outlinedIndex() - 1);
         }
         return new DataFacts(
