@@ -14,15 +14,18 @@ import org.jpmxcfs.fuse.data.RandomDamage.Target;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
+import org.jpmxcfs.transport.raft.node.MarkFile;
 
 /**
  * Where the entries and checkpoints of an undamaged data directory are.
  *
+ * @param bridgeEndMax the last entry that a bridge may replace; for a member, that of its outline
  * @param segments by their paths in the data directory
  */
 record HistoryLayout(
         long baseIndex,
         long lastIndex,
+        long bridgeEndMax,
         Map<String, Span> segments,
         NavigableSet<Long> checkpoints) {
     /** The entries of a segment; {@code last} is below {@code first} if it has none. */
@@ -52,8 +55,16 @@ record HistoryLayout(
                 checkpoints.add(Long.parseLong(path.replaceAll("\\D", "")));
             }
         }
+        long bridgeEndMax =
+                life.role() == NodeLife.Role.MEMBER
+                        ? MarkFile.open(data.mark()).outlinedIndex()
+                        : life.lastIndex();
         return new HistoryLayout(
-                DatabasePosition.indexOf(data.base()), life.lastIndex(), segments, checkpoints);
+                DatabasePosition.indexOf(data.base()),
+                life.lastIndex(),
+                bridgeEndMax,
+                segments,
+                checkpoints);
     }
 
     /** The past trees to compare: the base, the checkpoints, and both ends of each segment. */

@@ -309,19 +309,29 @@ final class RecoveryCase {
                     RecoveryProperty.REPAIR_KEEPS_EARLIER_HISTORY,
                     earlier.stream().allMatch(index -> isRight(after, index)));
         }
-        Optional<Long> checkpoint = layout.checkpointAfter(damage);
-        if (checkpoint.isPresent()
-                && isNewest(first)
-                && damage.isWithin(Target.SEGMENT, Target.WRITTEN, Target.REACHED)) {
+        Optional<Long> checkpoint =
+                layout.checkpointAfter(damage).filter(index -> index <= layout.bridgeEndMax());
+        if (checkpoint.isEmpty()
+                || !isNewest(first)
+                || !damage.isWithin(Target.SEGMENT, Target.WRITTEN, Target.REACHED)) {
+            return;
+        }
+        long firstKept = Math.max(checkpoint.get(), bridgeEnd);
+        // Before the next known tree, the sizes and the existence of placeholders are inferred.
+        long firstExact =
+                Optional.ofNullable(layout.checkpoints().ceiling(firstKept))
+                        .orElse(layout.lastIndex());
+        for (long index : layout.samples().tailSet(firstKept)) {
+            TreeImage whole = life.treeAt(index);
+            Optional<TreeImage> read = Optional.ofNullable(after.get(index));
             expect(
                     RecoveryProperty.REPAIR_KEEPS_LATER_HISTORY,
-                    layout.samples().stream()
-                            .filter(index -> index >= Math.max(checkpoint.get(), bridgeEnd))
-                            .allMatch(
-                                    index ->
-                                            after.containsKey(index)
-                                                    && after.get(index)
-                                                            .standsFor(life.treeAt(index))));
+                    read.filter(
+                                    tree ->
+                                            index < firstExact
+                                                    ? tree.hasOnlyContentsOf(whole)
+                                                    : tree.standsFor(whole))
+                            .isPresent());
         }
     }
 }

@@ -14,6 +14,7 @@ import org.jpmxcfs.materializer.tree.Tree;
 /** The contents of a tree by path. The path of a directory ends with a slash. */
 record TreeImage(Map<String, String> contents) {
     static final TreeImage EMPTY = new TreeImage(Map.of());
+    private static final byte PLACEHOLDER = RemovedContent.ofSize(1)[0];
 
     /** A file of the tree cannot be read. */
     static final class UnreadableException extends IOException {
@@ -56,13 +57,22 @@ record TreeImage(Map<String, String> contents) {
                         .allMatch(path -> standsFor(contents.get(path), whole.contents.get(path)));
     }
 
+    /** Whether each file that is more than a placeholder stands for that of a tree. */
+    boolean hasOnlyContentsOf(TreeImage whole) {
+        return files().stream()
+                .filter(path -> contents.get(path).chars().anyMatch(c -> c != PLACEHOLDER))
+                .allMatch(
+                        path ->
+                                standsFor(
+                                        contents.get(path), whole.contents.getOrDefault(path, "")));
+    }
+
     private static boolean standsFor(String content, String whole) {
-        byte placeholder = RemovedContent.ofSize(1)[0];
         return content.length() == whole.length()
                 && IntStream.range(0, whole.length())
                         .allMatch(
                                 i ->
                                         content.charAt(i) == whole.charAt(i)
-                                                || content.charAt(i) == placeholder);
+                                                || content.charAt(i) == PLACEHOLDER);
     }
 }
