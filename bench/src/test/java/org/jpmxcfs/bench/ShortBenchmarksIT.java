@@ -4,15 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Locale;
-import org.junit.jupiter.api.Test;
+import org.jpmxcfs.bench.jmh.Cost;
+import org.jpmxcfs.bench.jmh.CostProfiler;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
  * Runs benchmarks in a short form, so that a broken one is noticed at once; each prints its table.
@@ -25,30 +26,35 @@ class ShortBenchmarksIT {
     /** The launcher shows lines with this word among those of all tests. */
     static final String PREFIX = "BENCH ";
 
-    @Test
-    void shouldMeasureEveryStageOfTheWritePath() {
+    /** The budgets of {@code bench/run ci} would pass if a counter stood still. */
+    @ParameterizedTest
+    @CsvSource({
+        "EncodeBenchmark, ALLOCATED_BYTES, 0, 511",
+        "ApplyBenchmark, ALLOCATED_BYTES, 512, 1023",
+        "AppendBenchmark, JOURNAL_BYTES, 512, 1023",
+        "FlushBenchmark, ROWS, 2, 2.1",
+        "ReplicationBenchmark, MESSAGES, 3, 8"
+    })
+    void shouldCountTheCostOfAnOperation(String benchmark, Cost cost, double min, double max) {
         // given
         Options shortForm =
                 new OptionsBuilder()
-                        .include("\\.bench\\.jmh\\.(Encode|Append|Apply|Flush|Submit)Benchmark\\.")
-                        .mode(Mode.Throughput)
+                        .include("\\.bench\\.jmh\\." + benchmark + "\\.")
+                        .mode(Mode.SingleShotTime)
                         .warmupIterations(1)
-                        .warmupTime(TimeValue.milliseconds(200))
                         .measurementIterations(1)
-                        .measurementTime(TimeValue.milliseconds(200))
+                        .measurementBatchSize(benchmark.startsWith("Flush") ? 2 : 1_000)
+                        .addProfiler(CostProfiler.class)
                         .forks(1)
                         .shouldFailOnError(true)
                         .build();
 
         // when
-        Collection<RunResult> results = run(shortForm);
+        RunResult result = run(shortForm).iterator().next();
 
         // then
-        assertTrue(results.size() >= 5, "five stages");
-        for (RunResult result : results) {
-            assertTrue(result.getPrimaryResult().getScore() > 0, result::toString);
-            print(result);
-        }
+        double counted = result.getSecondaryResults().get(cost.key()).getScore();
+        assertTrue(min <= counted && counted <= max, cost.key() + " " + counted);
     }
 
     /** JMH's exception does not say what failed; its cause has that as suppressed exceptions. */
@@ -59,16 +65,5 @@ class ShortBenchmarksIT {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new AssertionError(Arrays.toString(cause.getSuppressed()), e);
         }
-    }
-
-    private static void print(RunResult result) {
-        String name = result.getParams().getBenchmark();
-        System.out.printf(
-                Locale.ROOT,
-                PREFIX + "%-24s %-22s %12.3f %s%n",
-                name.substring(name.lastIndexOf('.', name.lastIndexOf('.') - 1) + 1),
-                result.getParams().getMode().longLabel().replaceAll(",.*", ""),
-                result.getPrimaryResult().getScore(),
-                result.getPrimaryResult().getScoreUnit());
     }
 }

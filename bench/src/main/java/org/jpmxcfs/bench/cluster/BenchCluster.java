@@ -15,8 +15,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.cluster.ordering.TreeState;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
@@ -39,12 +42,14 @@ import org.jpmxcfs.transport.raft.node.ClusterSequencer;
 import org.jpmxcfs.transport.raft.node.ClusterStatus;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.node.LinkStatus;
+import org.jpmxcfs.transport.raft.node.Links;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.jpmxcfs.transport.raft.node.NodeEnvironment;
 import org.jpmxcfs.transport.raft.node.RollbackDetector;
+import org.jpmxcfs.transport.raft.wire.Message;
 
 /** Founding members in one process, linked by TLS over the loopback interface. */
-final class BenchCluster implements AutoCloseable {
+public final class BenchCluster implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int DAYS = 2;
 
@@ -52,6 +57,11 @@ final class BenchCluster implements AutoCloseable {
     private final long startedNanos;
 
     BenchCluster(Path directory, int count) throws IOException {
+        this(directory, count, System::nanoTime);
+    }
+
+    /** {@code nanoClock} times heartbeats, retries, elections and flushes. */
+    public BenchCluster(Path directory, int count, LongSupplier nanoClock) throws IOException {
         SecureRandom random = new SecureRandom();
         Authority authority = Authority.create("bench", random, InstantSource.system());
         String id = UUID.randomUUID().toString();
@@ -68,13 +78,18 @@ final class BenchCluster implements AutoCloseable {
                                     founder.name(), keys.getPublic(), DAYS, InstantSource.system()),
                             authority.certificate());
             nodes.add(
-                    new BenchNode(directory.resolve(founder.name()), founder, founders, identity));
+                    new BenchNode(
+                            directory.resolve(founder.name()),
+                            founder,
+                            founders,
+                            identity,
+                            nanoClock));
         }
         startedNanos = System.nanoTime();
     }
 
     /** Waits until all nodes have a leader and follow it. */
-    void awaitLeader() {
+    public void awaitLeader() {
         await("a leader", () -> sequencers().stream().allMatch(ClusterSequencer::isQuorate));
         await(
                 "followers",
@@ -82,7 +97,7 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** Waits until each node is linked to all others. Returns the seconds since the start. */
-    double awaitLinks() {
+    public double awaitLinks() {
         await("links", () -> nodes.stream().allMatch(n -> n.linkCount() == nodes.size() - 1));
         return (System.nanoTime() - startedNanos) / 1e9;
     }
@@ -110,6 +125,23 @@ final class BenchCluster implements AutoCloseable {
         return sequencers().stream().filter(BenchCluster::leads).findFirst().orElseThrow();
     }
 
+    public ClusterSequencer follower() {
+        ClusterSequencer leader = leader();
+        return sequencers().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
+    }
+
+    public List<ChronicleJournal> journals() {
+        return nodes.stream().map(node -> node.journal).toList();
+    }
+
+    public List<SqliteStore> stores() {
+        return nodes.stream().map(node -> node.store).toList();
+    }
+
+    public long sentMessageCount() {
+        return nodes.stream().mapToLong(node -> node.sentCount.sum()).sum();
+    }
+
     private static boolean leads(ClusterSequencer sequencer) {
         ClusterStatus status = sequencer.status();
         return status.role() == Role.LEADER && status.quorate();
@@ -133,16 +165,42 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
+    private record CountedLinks(Links links, LongAdder sentCount) implements Links {
+        @Override
+        public void connect(List<Member> others) {
+            links.connect(others);
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            sentCount.increment();
+            links.send(to, message);
+        }
+
+        @Override
+        public void flush() {
+            links.flush();
+        }
+    }
+
     /** A member without a mount: journal, database, tree, sequencer and links. */
     private static final class BenchNode implements AutoCloseable {
         private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+        private final LongAdder sentCount = new LongAdder();
+        private final ChronicleJournal journal;
+        private final SqliteStore store;
         private final ClusterSequencer sequencer;
         private final NettyLinks links;
 
-        BenchNode(Path directory, Member self, List<Member> founders, LinkIdentity identity)
+        BenchNode(
+                Path directory,
+                Member self,
+                List<Member> founders,
+                LinkIdentity identity,
+                LongSupplier nanoClock)
                 throws IOException {
             Files.createDirectories(directory);
-            ChronicleJournal journal =
+            journal =
                     opened(
                             ChronicleJournal.open(
                                     JournalConfig.of(directory.resolve("journal"), "bench"),
@@ -150,7 +208,7 @@ final class BenchCluster implements AutoCloseable {
             MarkFile marks =
                     MarkFile.found(
                             directory.resolve("mark.json"), new SnapshotMetadata(0, 0, founders));
-            SqliteStore store = SqliteStore.open(directory.resolve("config.db"));
+            store = SqliteStore.open(directory.resolve("config.db"));
             long replayTo = marks.settle(journal, store.position().appliedIndex());
             Materializer materializer =
                     opened(
@@ -160,7 +218,7 @@ final class BenchCluster implements AutoCloseable {
                                     journal.id(),
                                     replayTo,
                                     MaterializerConfig.DEFAULT,
-                                    System::nanoTime));
+                                    nanoClock));
             journal.setSyncRule(materializer.syncRule()); // as a daemon does
             LoopThread loop = opened(new LoopThread("loop-" + self.name()));
             sequencer =
@@ -176,7 +234,8 @@ final class BenchCluster implements AutoCloseable {
                                     journal,
                                     false),
                             loop.executor(),
-                            NodeEnvironment.ofMachine());
+                            new NodeEnvironment(
+                                    nanoClock, System::currentTimeMillis, new SplittableRandom()));
             links =
                     opened(
                             new NettyLinks(
@@ -189,7 +248,7 @@ final class BenchCluster implements AutoCloseable {
                                             CompletableFuture.failedFuture(
                                                     new IOException(
                                                             "a benchmark takes no new members"))));
-            sequencer.start(links, new ClusterListener() {});
+            sequencer.start(new CountedLinks(links, sentCount), new ClusterListener() {});
             opened(sequencer);
         }
 

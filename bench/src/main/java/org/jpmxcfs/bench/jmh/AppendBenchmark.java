@@ -15,6 +15,7 @@ public class AppendBenchmark extends WritePath {
     private Scratch scratch;
     private ChronicleJournal journal;
     private Mutation.Write write;
+    private long droppedBytes;
 
     @Setup
     public void setUp() throws IOException {
@@ -34,7 +35,12 @@ public class AppendBenchmark extends WritePath {
         long index = journal.lastIndex() + 1;
         journal.append(Workload.entry(index, write));
         if (index % Workload.ENTRIES_BETWEEN_DROPS == 0) {
-            journal.dropBefore(index);
+            droppedBytes += Workload.dropBefore(journal, index);
         }
+    }
+
+    @Override
+    Counts counts() throws IOException {
+        return new Counts(journal.lastIndex()).add(journal).add(Cost.JOURNAL_BYTES, droppedBytes);
     }
 }

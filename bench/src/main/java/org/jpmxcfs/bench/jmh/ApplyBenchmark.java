@@ -33,4 +33,9 @@ public class ApplyBenchmark extends WritePath {
         index++;
         return tree.apply(Workload.entry(index, writes[(int) (index % writes.length)]));
     }
+
+    @Override
+    Counts counts() {
+        return new Counts(index);
+    }
 }

@@ -13,6 +13,7 @@ public class EncodeBenchmark extends WritePath {
     private final ByteBuffer target =
             ByteBuffer.allocate(Limits.ENTRY_BYTES_MAX).order(ByteOrder.LITTLE_ENDIAN);
     private Entry entry;
+    private long encodedCount;
 
     @Setup
     public void setUp() {
@@ -22,8 +23,14 @@ public class EncodeBenchmark extends WritePath {
     /** One entry. */
     @Benchmark
     public int encode() {
+        encodedCount++;
         target.clear();
         EntryCodec.encode(entry, target);
         return target.position();
+    }
+
+    @Override
+    Counts counts() {
+        return new Counts(encodedCount);
     }
 }

@@ -57,4 +57,9 @@ public class FlushBenchmark extends WritePath {
         store.flush(changes);
         tree.flushed(changes);
     }
+
+    @Override
+    Counts counts() throws IOException {
+        return new Counts(index).add(store);
+    }
 }

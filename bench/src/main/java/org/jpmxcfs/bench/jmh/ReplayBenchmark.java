@@ -37,12 +37,13 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 0)
 @Measurement(iterations = 1)
 @Fork(5)
-public class ReplayBenchmark {
+public class ReplayBenchmark extends CountedBenchmark {
     /** How many entries the journal holds. */
     @Param({"100000", "1000000"})
     private int entries;
 
     private Scratch scratch;
+    private long readCount;
 
     @Setup
     public void setUp() throws IOException {
@@ -93,11 +94,17 @@ public class ReplayBenchmark {
     }
 
     private ReadOnlyJournal open() throws IOException {
+        readCount += entries;
         return ReadOnlyJournal.open(scratch.directory().resolve("journal"));
     }
 
     private Timeline past(ReadOnlyJournal journal) throws IOException {
         return Timeline.open(
                 journal.snapshot(), journal.id(), scratch.directory().resolve("base.db"), null);
+    }
+
+    @Override
+    Counts counts() {
+        return new Counts(readCount);
     }
 }

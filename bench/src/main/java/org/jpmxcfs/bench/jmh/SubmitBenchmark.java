@@ -32,6 +32,7 @@ public class SubmitBenchmark extends WritePath {
     private Materializer materializer;
     private Sequencer sequencer;
     private int next;
+    private long droppedBytes;
 
     @Setup
     public void setUp() throws IOException {
@@ -71,8 +72,16 @@ public class SubmitBenchmark extends WritePath {
     public Outcome submit() throws IOException {
         next++;
         if (next % Workload.ENTRIES_BETWEEN_DROPS == 0) {
-            journal.dropBefore(materializer.flushedIndex());
+            droppedBytes += Workload.dropBefore(journal, materializer.flushedIndex());
         }
         return sequencer.submit(writes[next % writes.length]);
+    }
+
+    @Override
+    Counts counts() throws IOException {
+        return new Counts(next)
+                .add(journal)
+                .add(Cost.JOURNAL_BYTES, droppedBytes)
+                .add(materializer.store());
     }
 }

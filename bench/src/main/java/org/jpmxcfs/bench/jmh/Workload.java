@@ -35,6 +35,13 @@ final class Workload {
                 Clock.systemUTC());
     }
 
+    /** Drops old segments, and returns their size. */
+    static long dropBefore(ChronicleJournal journal, long index) throws IOException {
+        long bytesBefore = journal.stat().diskBytes();
+        journal.dropBefore(index);
+        return bytesBefore - journal.stat().diskBytes();
+    }
+
     static Entry entry(long index, Mutation mutation) {
         return new Entry(index, 0, 0, 0, TIME_MILLIS, mutation);
     }

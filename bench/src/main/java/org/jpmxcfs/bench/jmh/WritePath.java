@@ -19,4 +19,4 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 2)
 @Measurement(iterations = 5, time = 2)
 @Fork(1)
-public class WritePath {}
+public abstract class WritePath extends CountedBenchmark {}

@@ -142,6 +142,10 @@ final class RowWriter implements AutoCloseable {
         return Schema.pragma(connection, "data_version") != dataVersion;
     }
 
+    long changedRowCount() throws SQLException {
+        return Schema.number(connection, "SELECT total_changes()");
+    }
+
     void commit(DatabasePosition state) throws SQLException {
         SqliteConnections.begin(connection);
         commitOpen(state);

@@ -122,6 +122,15 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         return writtenBytes;
     }
 
+    /** Rows that were inserted, updated or deleted. A failed write or a repair resets the count. */
+    public synchronized long changedRowCount() throws StoreException {
+        try {
+            return writer == null ? 0 : writer.changedRowCount();
+        } catch (SQLException e) {
+            throw StoreException.of(file, e);
+        }
+    }
+
     // --- reading ---------------------------------------------------------------------------------
 
     /** Passes everything except the contents to a loader; see {@link DatabaseReader#load}. */
