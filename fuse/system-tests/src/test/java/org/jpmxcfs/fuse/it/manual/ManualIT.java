@@ -46,19 +46,13 @@ class ManualIT {
     @Test
     @Tag("short")
     void shouldPrintWhatTheReadmeShows() throws IOException {
-        typeAndCompare(Pages.README, examplesOfReadme(false), Likeness.ONE_MACHINE);
-    }
+        // A benchmark would rebuild the program under test; .ci/run runs it after the tests.
+        List<Example> examples =
+                Example.allOf(Pages.README).stream()
+                        .filter(example -> !example.command().startsWith("bench/run "))
+                        .toList();
 
-    /** Not in the short suite, because it needs a C compiler. No figure is compared. */
-    @Test
-    void shouldRunTheBenchmarkOfTheReadme() throws IOException {
-        typeAndCompare(Pages.README, examplesOfReadme(true), Likeness.CLUSTER);
-    }
-
-    private static List<Example> examplesOfReadme(boolean areBenchmarks) throws IOException {
-        return Example.allOf(Pages.README).stream()
-                .filter(example -> example.command().startsWith("bench/run ") == areBenchmarks)
-                .toList();
+        typeAndCompare(Pages.README, examples, Likeness.ONE_MACHINE);
     }
 
     @ParameterizedTest
