@@ -55,6 +55,28 @@ class SourceVersionTest {
     }
 
     @Test
+    void shouldTakeItsNumberFromTheHighestTagOfARelease() throws Exception {
+        // given
+        run("git", "init", "--quiet");
+        commit("2026-01-01T10:00:00Z");
+        run("git", "tag", "v1.0.9");
+        commit("2026-01-02T10:00:00Z");
+
+        // when
+        run("git", "tag", "v1.0.10");
+        run("git", "tag", "v2-trial");
+        String tagged = version();
+        commit("2026-01-03T10:00:00Z");
+        String later = version();
+        run("git", "checkout", "--quiet", "v1.0.9");
+
+        // then
+        assertTrue(tagged.startsWith("1.0.10+20260102100000."), tagged);
+        assertTrue(later.startsWith("1.0.10+20260103100000."), later);
+        assertTrue(version().startsWith("1.0.9+20260101100000."), version());
+    }
+
+    @Test
     void shouldHaveATimeAloneWithoutARepository() throws Exception {
         assertTrue(version().matches("1\\.0\\.0\\+\\d{14}"), version());
     }
