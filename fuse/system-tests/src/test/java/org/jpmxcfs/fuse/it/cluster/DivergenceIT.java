@@ -84,16 +84,27 @@ class DivergenceIT {
         InProcess.run("history", "redact", file.toString(), "--at=" + index).requireSuccess();
         for (Member member : cluster.others(late)) {
             awaitRedacted(member);
+            member.stop(); // a leader would send the original from its memory
+            member.start();
         }
+
+        long restarts = restartCount(first);
 
         // when
         late.start();
 
         // then it has kept its history, which a snapshot would have replaced
         awaitEqualChecksums();
+        assertTrue(restartCount(first) > restarts, "no member has lost its checksum");
         Until.holds("all have the same digest", () -> late.findsAlike(3));
         assertFalse(late.daemon().foregroundErr().contains("of the majority"));
         assertTrue(late.status().journal().firstIndex() <= index);
+    }
+
+    private static long restartCount(Member member) throws IOException {
+        return Files.readAllLines(member.path(".clusterlog")).stream()
+                .filter(line -> line.contains("jpmxcfs-checksum"))
+                .count();
     }
 
     private static void awaitRedacted(Member member) {
