@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 
 /** Waits for a condition, with a deadline. */
 public final class Until {
-    private static final Duration LIMIT = CommandRun.LIMIT;
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -21,12 +20,18 @@ public final class Until {
 
     /** The same, where the text is made only for the failure. */
     public static void holds(Supplier<String> what, Callable<Boolean> condition) {
+        holdsWithin(CommandRun.LIMIT, what, condition);
+    }
+
+    /** The same, with a deadline other than {@link CommandRun#LIMIT}. */
+    public static void holdsWithin(
+            Duration limit, Supplier<String> what, Callable<Boolean> condition) {
         long first = System.nanoTime();
         long begin = first;
         while (!holdsNow(condition)) {
             long end = System.nanoTime();
-            if (end - first > LIMIT.toNanos()) {
-                throw new AssertionError("not within " + LIMIT.toSeconds() + " s: " + what.get());
+            if (end - first > limit.toNanos()) {
+                throw new AssertionError("not within " + limit.toSeconds() + " s: " + what.get());
             }
             // What is waited for needs the processor more than a look that runs a command. A
             // long wait may end a twentieth later.

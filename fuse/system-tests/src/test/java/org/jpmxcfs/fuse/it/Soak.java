@@ -26,9 +26,8 @@ import org.jpmxcfs.fuse.testing.Until;
  * Finds leaks: one daemon serves equal rounds of work, each of which leaves the tree as it was.
  *
  * <p>What the daemon holds after the first round is the baseline. Later it must return to that,
- * within a fixed allowance for caches and background work. The rounds are counted, not timed, and
- * the soak waits for the return, so a busy machine only makes it slower. A longer soak finds
- * smaller leaks.
+ * within a fixed allowance for caches and background work. The rounds are counted, not timed, so a
+ * busy machine only makes the soak slower. A longer soak finds smaller leaks.
  */
 final class Soak {
     private static final int ROUNDS_MIN = 5;
@@ -64,6 +63,11 @@ final class Soak {
         Resource(String label, long allowance) {
             this.label = label;
             this.allowance = allowance;
+        }
+
+        /** Segments that the history process reads are deleted by a retry, once a minute. */
+        Duration returnTimeMax() {
+            return this == DISK ? Duration.ofMinutes(3) : Duration.ofSeconds(30);
         }
     }
 
@@ -129,7 +133,8 @@ final class Soak {
     }
 
     private void awaitReturn(Resource resource) {
-        Until.holds(
+        Until.holdsWithin(
+                resource.returnTimeMax(),
                 () ->
                         "a leak: %s in %d rounds, and %d more are allowed"
                                 .formatted(describe(resource), roundCount, resource.allowance),
