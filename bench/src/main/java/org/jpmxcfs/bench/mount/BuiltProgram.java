@@ -80,8 +80,7 @@ final class BuiltProgram {
     private static boolean isService(Daemon daemon, Path runDir) {
         return Files.exists(daemon.mountPoint().resolve(MountPoints.STATUS_FILE))
                 && ServiceUnit.runs(ServiceUnit.NAME, daemon.process().pid())
-                && (!KernelMounting.canSurviveKill()
-                        || Files.exists(runDir.resolve("jpmxcfs/unanswered")));
+                && !KernelMounting.lacksNotes(runDir.resolve("jpmxcfs"));
     }
 
     /** Starts such a daemon on all processors, as a service does. */

@@ -208,16 +208,12 @@ public final class Daemon implements AutoCloseable {
         }
     }
 
-    /** Only the service maps the notes. With libfuse or on an older kernel there are none. */
+    /** Only the service has notes. With libfuse or on an older kernel there are none. */
     private void requireService() {
         assertTrue(ServiceUnit.runs(ServiceUnit.NAME, foreground.pid()), "not in the unit's group");
-        if (KernelMounting.canSurviveKill() && !options.contains("libfuse")) {
-            String maps = "/proc/" + foreground.pid() + "/maps";
-            assertEquals(
-                    0,
-                    CommandRun.of("grep", "-qF", "/" + notes().getFileName(), maps).status(),
-                    () -> "the service's code is not active: " + foregroundErr());
-        }
+        assertTrue(
+                options.contains("libfuse") || !KernelMounting.lacksNotes(notes().getParent()),
+                () -> "the service's code is not active: " + foregroundErr());
     }
 
     /** The file in which the service notes the changes whose clients have no answer yet. */

@@ -47,9 +47,14 @@ public record KernelMounting(
         return KernelVersion.RUNNING.isSupported();
     }
 
-    /** Whether this kernel lets a mount with notes outlast a kill of its process. */
-    public static boolean canSurviveKill() {
-        return KernelVersion.RUNNING.canRepeatRequests();
+    /** Whether no mount keeps its notes in this directory, although the kernel could use them. */
+    public static boolean lacksNotes(Path directory) {
+        return lacksNotes(directory, KernelVersion.RUNNING);
+    }
+
+    /** The same as on another kernel. */
+    static boolean lacksNotes(Path directory, KernelVersion kernel) {
+        return kernel.canRepeatRequests() && !KillNotes.areIn(directory);
     }
 
     /**

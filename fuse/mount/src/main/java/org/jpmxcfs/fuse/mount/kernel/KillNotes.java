@@ -47,6 +47,10 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
         return none();
     }
 
+    static boolean areIn(Path directory) {
+        return Files.exists(directory.resolve(CHANGES));
+    }
+
     static KillNotes none() {
         return new KillNotes(UnansweredChanges.forgotten(), Optional.empty());
     }

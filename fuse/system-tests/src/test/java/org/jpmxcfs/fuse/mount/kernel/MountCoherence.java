@@ -1,6 +1,6 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ final class MountCoherence implements Editor {
                         Optional.of(notes),
                         kernel,
                         settings -> settings.mount(mount, kernel))) {
-            assertEquals(kernel.canRepeatRequests(), Files.exists(notes.resolve("unanswered")));
+            assertFalse(KernelMounting.lacksNotes(notes, kernel));
             MountCoherence others = new MountCoherence(served);
             for (CoherencePlan plan : CoherencePlan.values()) {
                 others.require(new Mutation.MakeDirectory(Location.of(plan.directory())));
