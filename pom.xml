@@ -416,6 +416,10 @@
             <excludedGroups>${test.excluded}</excludedGroups>
             <!-- The same order everywhere. It begins the classes that wait longest early, beside those that compute. -->
             <runOrder>reversealphabetical</runOrder>
+            <!-- Java reads the names of files by the locale; those in the tests are UTF-8. -->
+            <environmentVariables>
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
             <argLine>${jvm.opens} ${jvm.native} ${jvm.properties} ${test.jvm.limits} ${test.jvm.short}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.transport.ipc.RunningProcess;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ class LeaveNothingIT {
     void shouldLeaveNothingWhicheverWayItEnds(String end, String signal, int status)
             throws Exception {
         // given
+        Prerequisites.requireProgram("kill", "procps");
         Process run = start(BENCHMARK + end);
         BufferedReader out = run.inputReader();
         Path directory = Path.of(out.readLine());

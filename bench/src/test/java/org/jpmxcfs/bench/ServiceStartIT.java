@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,9 +30,7 @@ class ServiceStartIT {
                 CommandRun.of("findmnt", "--first-only", "-n", "-t", "cgroup2", "-o", "TARGET")
                         .out()
                         .strip();
-        if (hierarchy.isEmpty()) {
-            Workplace.skip("no control groups are mounted");
-        }
+        Prerequisites.require(!hierarchy.isEmpty(), "mounted control groups");
     }
 
     @Test

@@ -1,16 +1,13 @@
 package org.jpmxcfs.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jpmxcfs.bench.mount.GrowthBenchmark;
 import org.jpmxcfs.bench.mount.RecoveryBenchmark;
 import org.jpmxcfs.bench.mount.ScaleBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -19,9 +16,7 @@ import picocli.CommandLine;
 class ShortScaleIT {
     @BeforeAll
     static void prepareMounting() throws IOException {
-        boolean canMount = Files.isWritable(Path.of("/dev/fuse"));
-        assertFalse(System.getenv("CI") != null && !canMount, "/dev/fuse is needed here");
-        assumeTrue(canMount, "/dev/fuse is missing or not writable: run as root");
+        Prerequisites.requireFuse();
         Daemon.installLauncher();
     }
 

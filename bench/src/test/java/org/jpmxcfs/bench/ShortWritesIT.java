@@ -1,11 +1,11 @@
 package org.jpmxcfs.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import org.jpmxcfs.bench.mount.WritesBenchmark;
 import org.jpmxcfs.fuse.it.Daemon;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code bench/run writes} in a short form. */
@@ -14,7 +14,7 @@ class ShortWritesIT {
     void shouldCountWhatReachesTheDisk() throws Exception {
         // given
         ShortScaleIT.prepareMounting();
-        assumeTrue(hasLoopDevice(), "this needs loop devices, which this container lacks");
+        Prerequisites.require(hasLoopDevice(), "loop devices");
 
         // when
         int status =

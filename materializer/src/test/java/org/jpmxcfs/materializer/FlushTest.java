@@ -16,13 +16,14 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.sqlite.StoreException.Reason;
 import org.jpmxcfs.materializer.tree.StateCut;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -227,13 +228,14 @@ class FlushTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldKeepTheLastCommitOnAFullDiskAndContinueWhenThereIsSpace() throws Exception {
         // given
         Path disk = directory.resolve("disk");
         Files.createDirectory(disk);
-        Assumptions.assumeTrue(
+        Prerequisites.require(
                 run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk.toString()),
-                "mounting needs root");
+                "the right to mount");
         try {
             Path ballast = disk.resolve("ballast");
             Path file = disk.resolve("config.db");

@@ -3,7 +3,6 @@ package org.jpmxcfs.log.chronicle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Needs the right to mount; elsewhere it is skipped. */
+@NeedsRoot
 class FullDiskTest {
     @TempDir Path temp;
 
@@ -33,7 +34,7 @@ class FullDiskTest {
     void mount() throws Exception {
         disk = Files.createDirectory(temp.resolve("disk"));
         boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk.toString());
-        assumeTrue(mounted, "may not mount a file system");
+        Prerequisites.require(mounted, "the right to mount");
     }
 
     @AfterEach

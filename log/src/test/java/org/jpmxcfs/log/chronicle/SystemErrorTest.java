@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,8 +33,10 @@ class SystemErrorTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldRecogniseAnErrorInAnotherLanguage() throws Exception {
         // given
+        Prerequisites.requireSysAdmin();
         Path messages = Files.createDirectories(directory.resolve("de/LC_MESSAGES"));
         Files.write(messages.resolve("libc.mo"), catalog("No space left on device", "Kein Platz"));
         ProcessBuilder builder =
@@ -54,7 +58,7 @@ class SystemErrorTest {
         String said = new String(writer.getInputStream().readAllBytes(), UTF_8);
 
         // then
-        assumeTrue(said.contains("Kein Platz"), "needs root, and a C library that translates");
+        assumeTrue(said.contains("Kein Platz"), "needs a C library that translates");
         assertTrue(said.contains("Kein Platz: true"), said);
     }
 

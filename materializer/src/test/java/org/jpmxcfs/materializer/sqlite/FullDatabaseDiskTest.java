@@ -2,24 +2,25 @@ package org.jpmxcfs.materializer.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Needs the right to mount; elsewhere it is skipped. */
+@NeedsRoot
 class FullDatabaseDiskTest {
     @TempDir Path disk;
 
     /** A writer that has failed is closed, and takes the log with it. */
     @Test
     void shouldReadContentsWithoutSpaceForALog() throws Exception {
-        assumeTrue(
+        Prerequisites.require(
                 run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", disk.toString()),
-                "may not mount a file system");
+                "the right to mount");
         Path file = disk.resolve("config.db");
         try (ContentReader reader = new ContentReader(file, ContentReader.WAIT_MAX)) {
             // given

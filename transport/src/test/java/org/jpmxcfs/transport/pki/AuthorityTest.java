@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,6 +21,7 @@ import java.time.InstantSource;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -217,7 +217,7 @@ class AuthorityTest {
     @Test
     void shouldSatisfyOpenSsl(@TempDir Path dir) throws Exception {
         // given
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "no openssl here");
+        Prerequisites.requireProgram("/usr/bin/openssl", "openssl");
         InstantSource today = InstantSource.system();
         Authority real = Authority.create("home", random, today);
         Path ca = Files.writeString(dir.resolve("ca.crt"), Pem.of(real.certificate()));

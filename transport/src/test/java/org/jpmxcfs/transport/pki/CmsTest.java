@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ class CmsTest {
 
     @BeforeAll
     static void encryptToAllKinds() throws Exception {
+        Prerequisites.requireProgram("openssl", "openssl");
         new Random(1).nextBytes(CONTENT);
         keyFile = directory.resolve("key.pem");
         Path certificate = directory.resolve("certificate.pem");

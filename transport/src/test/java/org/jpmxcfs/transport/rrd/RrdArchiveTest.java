@@ -22,8 +22,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Polling;
-import org.jpmxcfs.transport.NativeParts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,8 +40,8 @@ class RrdArchiveTest {
 
     @BeforeEach
     void requireTools() {
-        NativeParts.requireLibrary("librrd.so.8", "librrd8");
-        NativeParts.requireProgram(RRDTOOL, "rrdtool");
+        Prerequisites.requireLibrary("librrd.so.8", "librrd8");
+        Prerequisites.requireProgram(RRDTOOL, "rrdtool");
     }
 
     @Test
@@ -80,7 +80,7 @@ class RrdArchiveTest {
     @Test
     void shouldWriteFilesByRrdcached() throws Exception {
         // given
-        NativeParts.requireProgram(RRDCACHED, "rrdcached");
+        Prerequisites.requireProgram(RRDCACHED, "rrdcached");
         Process daemon = startRrdcached();
         try {
             // when
@@ -96,7 +96,7 @@ class RrdArchiveTest {
     @Test
     void shouldCreateFilesItselfWhenRrdcachedMayOnlyUpdateThem() throws Exception {
         // given
-        NativeParts.requireProgram(RRDCACHED, "rrdcached");
+        Prerequisites.requireProgram(RRDCACHED, "rrdcached");
         Process daemon = startRrdcached("-P", "UPDATE,FLUSH");
         try {
             // when
@@ -112,7 +112,7 @@ class RrdArchiveTest {
     @Test
     void shouldFollowRrdcachedWhenItIsRestartedAndWhenItEnds() throws Exception {
         // given
-        NativeParts.requireProgram(RRDCACHED, "rrdcached");
+        Prerequisites.requireProgram(RRDCACHED, "rrdcached");
         Process daemon = startRrdcached();
         try (RrdArchive archive = archive(atMidday())) {
             String[] options = {"--daemon", "unix:" + directory.resolve("s")};

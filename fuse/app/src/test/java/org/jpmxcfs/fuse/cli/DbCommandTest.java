@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -366,6 +367,7 @@ class DbCommandTest {
     @Test
     void shouldTakeOverWhatTheEditorDidAndNothingWhenItFailed() throws Exception {
         // given
+        Prerequisites.requireProgram("sqlite3", "sqlite3");
         Path node = dir.resolve("node");
         makeNode(node);
         Path good = editor("sqlite3 \"$1\" \"DELETE FROM tree WHERE name = 'a'\"");

@@ -3,7 +3,6 @@ package org.jpmxcfs.fuse.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +28,8 @@ import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +98,7 @@ class LauncherTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldPassEachByteBetweenTheDaemonAndTheUserWithoutJava() throws Exception {
         // given
         String word = "a \"b\"\n\\c";
@@ -121,6 +123,7 @@ class LauncherTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldStartJavaIfTheDaemonRefuses() throws Exception {
         CommandRun run =
                 launchBeside(
@@ -133,6 +136,7 @@ class LauncherTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldStartJavaIfTheDaemonIsStuck() throws Exception {
         Semaphore goOn = new Semaphore(0);
 
@@ -149,6 +153,7 @@ class LauncherTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldStartJavaAndLeaveNoProcessIfOnlyTheMountIsStuck() throws Exception {
         // given a file whose reader waits until somebody writes
         assertEquals(0, new ProcessBuilder("mkfifo", dir + "/.jpmxcfs").start().waitFor());
@@ -169,11 +174,13 @@ class LauncherTest {
                 hasMount);
     }
 
-    /** Runs a command about the test's directory, for which this handler is the daemon. */
+    /**
+     * Runs a command about the test's directory, for which this handler is the daemon. Only root
+     * may ask it.
+     */
     private CommandRun launchBeside(
             Handlers.Handler<Request.Run, Request.Output> daemon, String... words)
             throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root may ask a daemon");
         java("echo started");
         Handlers handlers = new Handlers();
         Request.Run probe = new Request.Run(List.of(), "", 0, false, "");
@@ -520,9 +527,10 @@ class LauncherTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldTryOnlyOnceForEachBuildToMakeTheArchiveOfClasses() throws Exception {
         // given
-        assumeTrue(Files.isWritable(Path.of("/dev/fuse")), "archives are made with a mount");
+        Prerequisites.requireFuse(); // archives are made with a mount
         Path tries = dir.resolve("tries");
         java(
                 "case $* in *"
@@ -547,9 +555,9 @@ class LauncherTest {
 
     /** Else the owner could not build any more. */
     @Test
+    @NeedsRoot
     void shouldGiveWhatRootHasBuiltToTheOwnerOfTheCheckout() throws Exception {
         // given
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root changes owners");
         java(SAY);
         Path checkout = checkout();
         for (Path file : filesBelow(checkout)) {

@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.log.NeedsRoot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -312,6 +313,7 @@ class NodeCommandTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldBeginAClusterAnewOnlyWhenTold() throws Exception {
         // given
         write(old, "etc/corosync/authkey", "key");
@@ -403,7 +405,15 @@ class NodeCommandTest {
 
         // when
         List<CommandRun> runs = new ArrayList<>();
-        runs.add(run("node", "restore", archive + "", "--passphrase-file=" + wrong, "--yes"));
+        runs.add(
+                run(
+                        "node",
+                        "restore",
+                        archive + "",
+                        "--passphrase-file=" + wrong,
+                        "--root=" + fresh,
+                        "--data-dir=" + data(fresh),
+                        "--yes"));
         for (int length : new int[] {0, 1, 50, 700, whole.length / 2, whole.length - 1}) {
             Files.write(archive, Arrays.copyOf(whole, length));
             runs.add(restore("--yes"));

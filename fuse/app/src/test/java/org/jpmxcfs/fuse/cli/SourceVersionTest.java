@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +103,7 @@ class SourceVersionTest {
     }
 
     private String run(String... command) throws Exception {
+        Prerequisites.requireProgram("git", "git");
         Process process =
                 new ProcessBuilder(command)
                         .directory(checkout.toFile())

@@ -22,7 +22,9 @@ import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.proxmox.check.ConfigCheck.Findings;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Polling;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,12 @@ class TabPerlTest {
             "<script src=\"/pve2/js/pvemanagerlib.js?ver=9\"></script>";
 
     @TempDir private Path directory;
+
+    @BeforeAll
+    static void requirePerl() {
+        CommandRun loading = CommandRun.of("sh", "-c", "perl -MJSON::PP -MTime::HiRes -e 1");
+        Prerequisites.require(loading.status() == 0, "the package perl");
+    }
 
     @Test
     void shouldAddItsRoutesOnlyToProgramsOfTheApi() {

@@ -5,19 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.security.auth.module.UnixSystem;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Real processes of this machine, which wait for a line before they go on. */
 class ProcessesTest {
-    private static final int UID = 0;
+    private static final int UID = (int) new UnixSystem().getUid();
 
     private final Processes processes = new Processes();
 
@@ -209,8 +213,10 @@ class ProcessesTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldNotNameAProcessOfAnotherNamespace() throws IOException {
         // given
+        Prerequisites.requireSysAdmin();
         Process outer =
                 new ProcessBuilder("unshare", "--pid", "--fork", "--kill-child", "cat").start();
         try {
@@ -245,20 +251,17 @@ class ProcessesTest {
         return Path.of("/proc", Integer.toString(pid), name);
     }
 
-    private static void awaitProgram(int pid, String name) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
-        while (!Files.readString(file(pid, "comm")).strip().equals(name)) {
-            assertTrue(System.nanoTime() < deadline, "process " + pid + " is not " + name);
-            Thread.onSpinWait();
-        }
+    private static void awaitProgram(int pid, String name) {
+        Until.holds(
+                "the program " + name + " in process " + pid,
+                () -> Files.readString(file(pid, "comm")).strip().equals(name));
     }
 
-    private static int awaitChild(Process parent, String name) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(10);
-        while (parent.children().findAny().isEmpty()) {
-            assertTrue(System.nanoTime() < deadline, "no child of " + parent);
-            Thread.onSpinWait();
-        }
+    private static int awaitChild(Process parent, String name) {
+        Until.holds(
+                "a child of " + parent,
+                () -> !parent.isAlive() || parent.children().findAny().isPresent());
+        assertTrue(parent.isAlive(), () -> "no child of " + parent);
         int child = (int) parent.children().findAny().orElseThrow().pid();
         awaitProgram(child, name);
         return child;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +27,8 @@ import org.jpmxcfs.fuse.past.PastState;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -464,9 +465,12 @@ class RetentionTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldGiveUpTheHistoryBeforeChangesOnASmallDisk() throws Exception {
         Path disk = Files.createDirectory(dataDir.resolve("disk"));
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString()));
+        Prerequisites.require(
+                run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString()),
+                "the right to mount");
         try (StoredNode node = StoredNode.open(disk)) {
             // given
             node.write("a", 900);
@@ -488,11 +492,13 @@ class RetentionTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldKeepTheHistoryWhileRootHasRoomInTheBlocksReservedForIt() throws Exception {
         Path disk = Files.createDirectory(dataDir.resolve("disk"));
         String mount =
                 "truncate -s 128M $0.image && mkfs.ext4 -q -m 40 $0.image && mount -o loop $0.image $0";
-        assumeTrue(run("sh", "-c", mount, disk.toString()));
+        Prerequisites.require(
+                run("sh", "-c", mount, disk.toString()), "mkfs.ext4 and loop devices");
         try (StoredNode node = StoredNode.open(disk)) {
             // given
             node.write("a", 900);
@@ -516,9 +522,12 @@ class RetentionTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldFreeAFullDiskWithoutTheHelpOfThoseWhoHaveTheHistoryOpen() throws Exception {
         Path disk = Files.createDirectory(dataDir.resolve("disk"));
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", disk.toString()));
+        Prerequisites.require(
+                run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", disk.toString()),
+                "the right to mount");
         try (StoredNode node = StoredNode.open(disk)) {
             // given
             for (int i = 0; i < 20; i++) {

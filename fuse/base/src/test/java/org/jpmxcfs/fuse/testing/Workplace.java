@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.testing;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.transport.ipc.RunningProcess;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * Directories below fuse/target/it in which tests mount. What an earlier run that was interrupted
@@ -27,7 +25,7 @@ public final class Workplace {
      * integration.
      */
     public static Path fresh(Class<?> test) throws IOException {
-        requireMounting();
+        Prerequisites.requireFuse();
         // With the name of the outer class: more than one test has a SecondNode.
         String name = test.getName().substring(test.getPackageName().length() + 1);
         Path directory = ROOT.resolve(name.replace('$', '.'));
@@ -73,23 +71,6 @@ public final class Workplace {
     private static boolean worksBelow(ProcessHandle process, Path directory) {
         String command = process.info().commandLine().orElse("");
         return command.contains("jpmxcfs.jar") && command.contains(directory + "/");
-    }
-
-    private static void requireMounting() {
-        boolean isRoot = System.getProperty("user.name").equals("root");
-        if (isRoot && Files.isWritable(Path.of("/dev/fuse"))) {
-            return;
-        }
-        skip("tests that mount need root and /dev/fuse");
-    }
-
-    /** Ends a test that cannot run on this machine; in continuous integration it fails. */
-    public static void skip(String why) {
-        if ("true".equals(System.getenv("CI"))) {
-            fail(why);
-        }
-        System.out.println("not run: " + why);
-        Assumptions.abort(why);
     }
 
     private static void deleteTree(Path directory) throws IOException {

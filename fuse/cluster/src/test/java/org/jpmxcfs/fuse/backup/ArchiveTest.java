@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.backup.Manifest.StoredDirectory;
 import org.jpmxcfs.fuse.backup.Manifest.StoredFile;
 import org.jpmxcfs.fuse.backup.Manifest.TreeFacts;
 import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.CmsReader;
@@ -155,6 +156,7 @@ class ArchiveTest {
     }
 
     @Test
+    @NeedsRoot
     void shouldRestoreDirectoriesThatKeepOthersOut() throws IOException {
         // given a file that everyone may read, in a directory that only its owner may enter
         add(Manifest.SYSTEM + "srv/private/inner/list", 5);

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.stopped.NextStart;
+import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.util.FileTree;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -274,6 +275,7 @@ class DamageMatrixTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("journals")
+    @NeedsRoot // one case takes the owner's right to write
     @Tag("slow")
     void shouldJudgeADamagedJournal(Case damage) throws Exception {
         assertVerdict(damage);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,7 @@ class FileDifferenceTest {
     @Test
     void shouldWritePatchesThatPatchAccepts() throws Exception {
         // given
+        Prerequisites.requireProgram("patch", "patch");
         long seed = TestSeed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 20; i++) {

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.LocalConnection;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +45,7 @@ class ControlServerIT {
 
     @BeforeEach
     void serve() {
+        Prerequisites.requireRoot();
         handlers.carryOut(Request.Connect.class, received::add);
         handlers.carryOut(Request.Flush.class, request -> flushed.acquireUninterruptibly());
         handlers.answer(

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Polling;
 
 /**
@@ -39,6 +40,7 @@ final class StoppedProcess {
      * @param calls the names of the system calls, with commas
      */
     static void run(String calls, List<String> command, Observer observer) throws Exception {
+        Prerequisites.requireProgram("strace", "strace");
         List<String> traced = new ArrayList<>();
         traced.addAll(List.of("strace", "-f", "-qq", "-e", "trace=" + calls));
         traced.addAll(List.of("-e", "inject=" + calls + ":signal=STOP"));

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.testing.Checkout;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.Prerequisites;
 
 /**
  * A Debian 12 of its own that systemd has booted: a root made by debootstrap once and kept outside
@@ -260,7 +261,8 @@ public final class BootedSystem implements AutoCloseable {
             throw new AssertionError(Files.readString(log), notBooted);
         }
         if (!container.isAlive()) {
-            Workplace.skip("no system can be booted here: " + Files.readString(log).strip());
+            Prerequisites.endForLackOf(
+                    "a system that boots here: " + Files.readString(log).strip());
         }
     }
 
@@ -361,11 +363,9 @@ public final class BootedSystem implements AutoCloseable {
     }
 
     private static void requireTools() {
-        for (String tool : List.of("debootstrap", "systemd-nspawn", "nsenter")) {
-            if (CommandRun.of("sh", "-c", "command -v " + tool).status() != 0) {
-                Workplace.skip("a system to boot needs " + tool);
-            }
-        }
+        Prerequisites.requireProgram("debootstrap", "debootstrap");
+        Prerequisites.requireProgram("systemd-nspawn", "systemd-container");
+        Prerequisites.requireProgram("nsenter", "util-linux");
     }
 
     private static void makeRoot() throws IOException {
@@ -447,7 +447,7 @@ public final class BootedSystem implements AutoCloseable {
                                 MIRROR));
         if (made.status() != 0) {
             removeHalfMade(fresh);
-            Workplace.skip("a system to boot could not be made: " + made.out());
+            Prerequisites.endForLackOf("a system from debootstrap: " + made.out());
         }
         Files.move(fresh, KEPT, StandardCopyOption.ATOMIC_MOVE);
     }

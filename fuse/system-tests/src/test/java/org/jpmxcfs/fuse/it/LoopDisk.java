@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jpmxcfs.fuse.testing.CommandRun;
-import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.Prerequisites;
 
 /** A file system of its own in a file, which can be filled, frozen, and lose its power. */
 public final class LoopDisk implements AutoCloseable {
@@ -33,22 +33,15 @@ public final class LoopDisk implements AutoCloseable {
         }
 
         private void require() {
-            if (!Files.isExecutable(MKFS_DIRECTORY.resolve(program()))) {
-                Workplace.skip("tests of disks need " + program());
-            }
-            if (this == BTRFS
-                    && CommandRun.of(
-                                            "sh",
-                                            "-c",
-                                            "grep -qw btrfs /proc/filesystems || modprobe btrfs")
-                                    .status()
-                            != 0) {
-                Workplace.skip("tests of disks need a kernel with btrfs");
-            }
+            Prerequisites.require(Files.isExecutable(MKFS_DIRECTORY.resolve(program())), program());
+            String loadBtrfs = "grep -qw btrfs /proc/filesystems || modprobe btrfs";
+            Prerequisites.require(
+                    this != BTRFS || CommandRun.of("sh", "-c", loadBtrfs).status() == 0,
+                    "a kernel with btrfs");
             // It may name one that this container cannot see.
-            if (CommandRun.of("sh", "-c", "test -b \"$(losetup --find)\"").status() != 0) {
-                Workplace.skip("tests of disks need loop devices, which this container lacks");
-            }
+            Prerequisites.require(
+                    CommandRun.of("sh", "-c", "test -b \"$(losetup --find)\"").status() == 0,
+                    "loop devices");
         }
     }
 

@@ -29,7 +29,7 @@ class ObserverServiceIT {
 
     @BeforeEach
     void boot() throws IOException {
-        Assumptions.assumeTrue(PEER != null, "not run: JPMXCFS_PEER names no program of pmxcfs");
+        Assumptions.assumeTrue(PEER != null, "needs a pmxcfs in JPMXCFS_PEER");
         Path root = Workplace.fresh(ObserverServiceIT.class);
         Path shared = BootedSystem.sharePackage(root);
         BootedSystem.sharePmxcfs(Path.of(PEER), shared);

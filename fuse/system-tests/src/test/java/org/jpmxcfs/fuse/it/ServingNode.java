@@ -1,7 +1,7 @@
 package org.jpmxcfs.fuse.it;
 
 import java.io.IOException;
-import org.jpmxcfs.transport.NativeParts;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.transport.ipc.qb.QbClient;
 
 /**
@@ -20,7 +20,7 @@ final class ServingNode implements AutoCloseable {
 
     /** A node that runs, in the fresh workplace of a test class; skips the test without libqb. */
     static ServingNode of(Class<?> test) throws IOException {
-        NativeParts.requireLibrary("libqb.so.100", "libqb100");
+        Prerequisites.requireLibrary("libqb.so.100", "libqb100");
         ServingNode node = new ServingNode(Daemon.of(test));
         node.start();
         return node;

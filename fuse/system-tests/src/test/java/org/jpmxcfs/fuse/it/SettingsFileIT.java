@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,8 @@ class SettingsFileIT {
 
     @Test
     void shouldSayWhichOptionsGoAndAskOnlyOnATerminal() throws Exception {
+        Prerequisites.requireSysAdmin();
+        Prerequisites.requireProgram("systemctl", "systemd");
         for (String name : List.of(ServiceUnit.OBSERVER, ServiceUnit.NAME)) {
             // given
             Path system = Files.createDirectory(root.resolve(name));

@@ -26,12 +26,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.Authors;
 import org.jpmxcfs.transport.Logged;
-import org.jpmxcfs.transport.NativeParts;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.ChunkedAnswers;
 import org.jpmxcfs.transport.ipc.IpcService;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 1_200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@NeedsRoot
 class QbServerTest {
     private static final int LARGEST_DATA = QbClient.BUFFER_BYTES - 24;
     private static final int CHUNKED = 1 << 30;
@@ -63,8 +65,7 @@ class QbServerTest {
 
     @BeforeAll
     static void requireLibqb() {
-        NativeParts.requireLibrary(LibQb.SONAME, "libqb100");
-        NativeParts.requireRoot();
+        Prerequisites.requireLibrary(LibQb.SONAME, "libqb100");
     }
 
     @BeforeEach

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,9 @@ class BackupScriptTest {
     @Test
     void shouldKeepTheNewestCopiesOfThisMachineInAnyDirectory() throws Exception {
         // given a directory behind a link, with a blank in its name, that another machine uses, too
-        String machine = Files.readString(Path.of("/etc/machine-id")).substring(0, 8);
+        Path id = Path.of("/etc/machine-id");
+        Prerequisites.require(Files.exists(id) && Files.size(id) > 8, "an id in /etc/machine-id");
+        String machine = Files.readString(id).substring(0, 8);
         Path disk = Files.createDirectory(dir.resolve("disk"));
         Path link = Files.createSymbolicLink(dir.resolve("all backups"), disk);
         for (int year = 2020; year < 2024; year++) {

@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Author;
@@ -334,6 +335,7 @@ class FastExportTest {
     }
 
     private static String run(Path repository, Path input, List<String> command) throws Exception {
+        Prerequisites.requireProgram("git", "git");
         Process process =
                 new ProcessBuilder(command)
                         .directory(repository.toFile())

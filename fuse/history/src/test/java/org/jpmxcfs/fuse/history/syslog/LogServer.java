@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
 
 /** A log server of a test, in a process of its own because the JDK has no datagram sockets. */
 public final class LogServer implements AutoCloseable {
@@ -28,6 +29,7 @@ public final class LogServer implements AutoCloseable {
 
     /** Serves a socket in a directory that is there. */
     public static LogServer at(Path socket) throws IOException {
+        Prerequisites.requireProgram("python3", "python3");
         Path out = Files.createTempFile(socket.getParent(), "received", null);
         Process process =
                 new ProcessBuilder("python3", "-c", PROGRAM, socket.toString())

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jpmxcfs.fuse.proxmox.SectionFile;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +36,7 @@ class DroppedLinesTest {
 
     @Test
     void shouldNameEachFirewallLineThatProxmoxIgnoresAndNoOther() throws IOException {
+        Prerequisites.require(Files.exists(Path.of("/etc/protocols")), "the package netbase");
         List<String> wrong = new ArrayList<>();
         for (String row : rows("firewall-lines.txt")) {
             String[] fields = row.split(" ", 2);

@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.it.cluster;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -15,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
-import org.junit.jupiter.api.Assumptions;
+import org.jpmxcfs.log.Prerequisites;
 import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
@@ -75,14 +73,8 @@ final class Browser implements AutoCloseable {
 
     /** Where there is no Chromium the test is skipped, but fails in continuous integration. */
     static void requireInstalled() {
-        if (Files.isExecutable(PROGRAM) && Files.isExecutable(DRIVER)) {
-            return;
-        }
-        String why = "the test of the page needs chromium and chromium-driver";
-        if ("true".equals(System.getenv("CI"))) {
-            fail(why);
-        }
-        Assumptions.abort(why);
+        Prerequisites.requireProgram(PROGRAM.toString(), "chromium");
+        Prerequisites.requireProgram(DRIVER.toString(), "chromium-driver");
     }
 
     /**

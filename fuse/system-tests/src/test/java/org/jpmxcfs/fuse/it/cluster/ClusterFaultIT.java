@@ -23,6 +23,7 @@ import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.Steps;
 import org.jpmxcfs.fuse.it.linearizability.HistoryFile;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -246,7 +247,7 @@ class ClusterFaultIT {
         Member leader = cluster.awaitLeader();
         Member follower = cluster.others(leader).get(0);
         Member third = cluster.others(leader).get(1);
-        assumeTrue(follower.host().lose(0), "nftables is missing");
+        Prerequisites.require(follower.host().lose(0), "the package nftables");
         load.meet(
                 () ->
                         assertTrue(

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.testing.Until;
-import org.jpmxcfs.transport.NativeParts;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.qb.QbClient;
 import org.jpmxcfs.transport.ipc.qb.QbClient.Reply;
@@ -41,7 +41,7 @@ class FiveNodesIT {
 
     @BeforeAll
     void prepare() throws IOException {
-        NativeParts.requireLibrary("libqb.so.100", "libqb100");
+        Prerequisites.requireLibrary("libqb.so.100", "libqb100");
         long begin = System.nanoTime();
         String options = Member.IPC_SERVICE + SERVICE;
         cluster = Cluster.of(FiveNodesIT.class, 5, Cluster.SMALL, options);

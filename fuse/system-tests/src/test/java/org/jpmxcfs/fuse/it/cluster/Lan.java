@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.it.cluster;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.testing.CommandRun;
-import org.junit.jupiter.api.Assumptions;
+import org.jpmxcfs.log.Prerequisites;
 
 /**
  * A network of its own: a switch in one namespace, and hosts in others, each with one cable to it.
@@ -190,6 +188,8 @@ public final class Lan implements AutoCloseable {
      * fails in continuous integration.
      */
     public static Lan of(Class<?> test, int hostCount) {
+        Prerequisites.requireSysAdmin();
+        Prerequisites.requireProgram("ip", "iproute2");
         String place = Path.of("target").toAbsolutePath() + test.getName();
         Lan lan = new Lan("jp%08x".formatted(place.hashCode()));
         lan.close();
@@ -245,14 +245,7 @@ public final class Lan implements AutoCloseable {
 
     private void requireNamespaces() {
         CommandRun made = CommandRun.of("ip", "netns", "add", prefix);
-        if (made.status() == 0) {
-            return;
-        }
-        String why = "tests of a cluster need network namespaces: " + made.err().strip();
-        if ("true".equals(System.getenv("CI"))) {
-            fail(why);
-        }
-        Assumptions.abort(why);
+        Prerequisites.require(made.status() == 0, "network namespaces: " + made.err().strip());
     }
 
     private static void ip(String... arguments) {

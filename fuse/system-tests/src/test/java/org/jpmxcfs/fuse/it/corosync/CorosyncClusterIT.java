@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.it.cluster.Recorder;
 import org.jpmxcfs.fuse.it.cluster.Recording;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.TestSeed;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -367,7 +368,8 @@ class CorosyncClusterIT {
     void shouldKeepOneTreeWhileOneOfTwentyPacketsIsLost() throws Exception {
         // given
         for (CorosyncNode node : cluster.nodes()) {
-            Assumptions.assumeTrue(node.corosync().host().lose(LOSS_PERCENT), "nft is missing");
+            Prerequisites.require(
+                    node.corosync().host().lose(LOSS_PERCENT), "the package nftables");
         }
 
         // when

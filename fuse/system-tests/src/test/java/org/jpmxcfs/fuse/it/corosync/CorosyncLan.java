@@ -1,7 +1,5 @@
 package org.jpmxcfs.fuse.it.corosync;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,9 +9,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.cluster.Lan;
-import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
-import org.junit.jupiter.api.Assumptions;
+import org.jpmxcfs.log.Prerequisites;
 
 /** A network of hosts with one Corosync each, which are one cluster. */
 public final class CorosyncLan implements AutoCloseable {
@@ -71,7 +68,7 @@ public final class CorosyncLan implements AutoCloseable {
      */
     public static CorosyncLan of(Class<?> test, int count, int spares, Transport transport)
             throws IOException {
-        requireCorosync();
+        Prerequisites.requireProgram("corosync", "corosync");
         Path root = Workplace.fresh(test);
         CorosyncLan made = new CorosyncLan(root, Lan.of(test, count + spares), transport);
         try {
@@ -182,17 +179,6 @@ public final class CorosyncLan implements AutoCloseable {
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
         Files.write(root.resolve("authkey"), key);
-    }
-
-    private static void requireCorosync() {
-        if (CommandRun.of("sh", "-c", "command -v corosync").status() == 0) {
-            return;
-        }
-        String why = "tests of the Corosync engine need the package corosync";
-        if ("true".equals(System.getenv("CI"))) {
-            fail(why);
-        }
-        Assumptions.abort(why);
     }
 
     /** See {@link Lan#addSecondNetwork}. */

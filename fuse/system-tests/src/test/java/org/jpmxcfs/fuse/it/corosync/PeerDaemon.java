@@ -51,8 +51,7 @@ public final class PeerDaemon implements GroupNode {
 
     /** Skips the test where no program of a peer is named. */
     public static void require() {
-        Assumptions.assumeTrue(
-                isNamed(), "not run: " + VARIABLE + " does not name a program of pmxcfs");
+        Assumptions.assumeTrue(isNamed(), "needs a pmxcfs in " + VARIABLE);
     }
 
     @Override

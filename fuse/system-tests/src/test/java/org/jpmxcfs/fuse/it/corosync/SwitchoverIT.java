@@ -37,11 +37,11 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.OrderStatus.Mode;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Until;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
@@ -272,7 +272,7 @@ class SwitchoverIT {
 
         // when all nodes apply the decision, and none reaches another
         for (CorosyncNode node : cluster.nodes()) {
-            Assumptions.assumeTrue(node.corosync().host().block(port), "nft is missing");
+            Prerequisites.require(node.corosync().host().block(port), "the package nftables");
         }
         try {
             FutureTask<Void> decision =

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.StateFiles;
 import org.jpmxcfs.fuse.testing.CommandRun;
+import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
@@ -40,6 +41,7 @@ final class Clone {
     private final StoredNode node;
 
     Clone(Path directory, StoredNode node) {
+        Prerequisites.requireProgram("git", "git");
         this.directory = directory;
         this.node = node;
     }
