@@ -53,10 +53,14 @@ first_available() {
     die "apt-get knows no package ${names# or }: install it by hand and try again"
 }
 
+can_install() {
+    ((EUID == 0)) && command -v apt-get >/dev/null
+}
+
 # Installs packages with apt-get. Each argument is "why|NAME|OTHER NAME...": the first name that there is.
 install_packages() {
     local want names name log list=()
-    if ((EUID != 0)) || ! command -v apt-get >/dev/null; then
+    if ! can_install; then
         for want in "$@"; do
             IFS='|' read -r -a names <<<"$want"
             list+=("${names[1]} (${names[0]})")
@@ -121,10 +125,17 @@ install_missing() {
         has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
     elif [[ ${1:-} == package && -e $root/.git ]]; then
         command -v git >/dev/null || missing+=('to name the version|git')
-    elif [[ ${1:-} == test ]]; then
-        find_missing_for_tests "${@:2}"
     fi
     ((${#missing[@]} == 0)) || install_packages "${missing[@]}"
+}
+
+# Installs the tools that tests use, if it can. A test is skipped if its tool is missing.
+install_for_tests() {
+    local missing=()
+    can_install || return 0
+    find_missing_for_tests "$@"
+    # A subshell, since a failure ends it: root may have no network.
+    ((${#missing[@]} == 0)) || (install_packages "${missing[@]}") || say "going on without these packages"
 }
 
 # Adds to `missing` what the tests need that these arguments choose.
@@ -137,6 +148,7 @@ find_missing_for_tests() {
         has_library librrd.so.8 || missing+=('tests of the archive of samples|librrd8t64|librrd8')
         command -v rrdtool >/dev/null || missing+=('tests of the archive of samples|rrdtool')
         command -v rrdcached >/dev/null || missing+=('tests of the archive of samples|rrdcached')
+        command -v openssl >/dev/null || missing+=('tests of certificates|openssl')
     fi
     if runs_tests_of 'fuse|bench' "$@"; then
         has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
@@ -152,13 +164,14 @@ find_missing_for_tests() {
         command -v strace >/dev/null || missing+=('tests that kill a start|strace')
         command -v curl >/dev/null || missing+=('tests of the interface for programs|curl')
         [[ -e /etc/services ]] || missing+=('tests of firewall rules|netbase')
+        [[ $tests == short || -s /etc/machine-id ]] || missing+=('tests of backups need /etc/machine-id|systemd')
         perl -MJSON::PP -MTime::HiRes -e 1 2>/dev/null || missing+=('tests of the History tab|perl')
         command -v patch >/dev/null || missing+=('tests of differences|patch')
         command -v killall >/dev/null || missing+=('tests that stop a process by its name|psmisc')
         command -v nsenter >/dev/null || missing+=('tests of a cluster|util-linux')
         command -v ip >/dev/null || missing+=('tests of a cluster|iproute2')
         command -v nft >/dev/null || missing+=('tests of a cluster|nftables')
-        [[ $tests == short ]] || find_missing_for_whole_suite
+        [[ $tests == short || " $* " == *' -DskipITs '* ]] || find_missing_for_whole_suite
     fi
 }
 
@@ -262,7 +275,8 @@ run_in_checkout() {
         sed -n "/^\\$ jpmxcfs $1 --help\$/,/^-> 0\$/{//!p}" "$root/fuse/app/src/test/resources/golden/help.txt"
     elif [[ $1 == test ]]; then
         choose_tests "${@:2}"
-        prepare test "${for_maven[@]}"
+        prepare test
+        install_for_tests "${for_maven[@]}"
         run_tests "${for_maven[@]}"
     else
         make_packages "${@:2}"
@@ -339,7 +353,6 @@ run_tests() {
         set -- -Dseed="$seed" "$@"
     fi
     mkdir -p "$root/target" && : >"$log"
-    ((EUID == 0)) || say "not root: the tests that mount a file system cannot run"
     [[ $tests == whole ]] || say "this is the short suite; 'fuse/bin/jpmxcfs test --all' runs the whole one"
     say "running the tests with Maven, Java $java_version and -Dseed=$seed; the whole output goes to $log"
     run_maven verify --threads=2 --fail-at-end -Dmaven.test.failure.ignore=true "$@" | show_tests "$log" || status=$?
@@ -358,25 +371,32 @@ show_tests() {
     done
 }
 
+# Prints each reason for a skip in the log $1, with the classes that it concerns. SkipReporter writes these lines.
+list_skipped() {
+    sed -nE 's/.*\[SKIPPED\] ([^:]+): (.*)/\2\t\1/p' "$1" | LC_ALL=C sort -u | awk -F '\t' '
+        $1 != reason { reason = $1; printf "%s  %s: %s", (NR > 1 ? "\n" : ""), reason, $2; next }
+        { printf ", %s", $2 }
+        END { if (NR > 0) print "" }'
+}
+
 # Says how it ended; fails where a test failed, or where Maven did with the status $2. $3 is the seed.
 summarize_tests() {
-    local line run=0 failed=0 skipped=0 names=() absent=()
+    local line skipped run=0 failed=0 names=() modules=
     while IFS= read -r line; do
         if [[ $line =~ Tests\ run:\ ([0-9]+),\ Failures:\ ([0-9]+),\ Errors:\ ([0-9]+),\ Skipped:\ ([0-9]+)$ ]]; then
-            run=$((run + BASH_REMATCH[1]))
+            run=$((run + BASH_REMATCH[1] - BASH_REMATCH[4]))
             failed=$((failed + BASH_REMATCH[2] + BASH_REMATCH[3]))
-            skipped=$((skipped + BASH_REMATCH[4]))
-        elif [[ $line =~ ^\[(ERROR|WARNING)\]\ Tests\ run:.*Skipped:\ [1-9].*\ (in|--\ in)\ (.+)$ ]]; then
-            absent+=("tests of ${BASH_REMATCH[3]##*.}")
         elif [[ $line =~ ^\[ERROR\]\ +([A-Za-z]+(Test|IT)[.:>].*) ]]; then
             names+=("${BASH_REMATCH[1]:0:400}")
         elif [[ $line =~ ^\[INFO\]\ (jpmxcfs.*[a-z])\ \.+\ SKIPPED ]]; then
-            absent+=("the module ${BASH_REMATCH[1]}")
+            modules+=", ${BASH_REMATCH[1]}"
         fi
     done <"$1"
-    ((${#absent[@]} == 0)) || say "did not run, or not wholly:$(printf ' %s,' "${absent[@]}" | sed 's/,$//')"
+    skipped=$(list_skipped "$1")
+    [[ -z $skipped ]] || say "skipped some or all tests of these classes:"$'\n'"$skipped"
+    [[ -z $modules ]] || say "skipped these modules, since an earlier one failed: ${modules:2}"
     if ((failed == 0 && $2 == 0)); then
-        say "all $run tests passed ($skipped skipped) in $SECONDS s"
+        say "$run tests passed in $SECONDS s${skipped:+; others were skipped, see above}"
         return 0
     fi
     say "FAILED after $SECONDS s: $failed of $run tests, with -Dseed=$3; the whole output is in $1"

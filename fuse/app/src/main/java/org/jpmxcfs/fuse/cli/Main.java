@@ -149,7 +149,8 @@ public final class Main implements CommandHost.Program {
             description = {
                 "Run the tests, in a checkout of the sources only.",
                 "Without --all: the quick unit tests, and on real mounts a crash, a restore, a cluster of"
-                        + " three and the commands of README."
+                        + " three and the commands of README.",
+                "Tests that lack root, /dev/fuse or a tool are skipped, and listed at the end."
             },
             footer = {"  fuse/bin/jpmxcfs test", "  fuse/bin/jpmxcfs test --all -pl log -am"})
     void test(
@@ -157,7 +158,7 @@ public final class Main implements CommandHost.Program {
                             names = "--all",
                             description =
                                     "Run the whole suite: also Corosync, booted systems, a browser, full"
-                                            + " disks, power cuts and benchmarks.")
+                                            + " disks, power cuts, benchmarks, long sweeps and the format.")
                     boolean isWhole,
             @Parameters(
                             paramLabel = "OPTION",

@@ -608,6 +608,43 @@ class LauncherTest {
         assertTrue(missingForTests("").contains("chromium"));
     }
 
+    @Test
+    void shouldGoOnWithoutTheToolsOfTestsIfItCannotInstallThem() throws Exception {
+        String lacking = "tests=short; has_library() { false; }; install_packages() { exit 1; };";
+        String install = "install_for_tests -pl transport && echo testing";
+
+        assertEquals("testing", bash(lacking + "can_install() { false; };" + install));
+        assertEquals(
+                "jpmxcfs: going on without these packages\ntesting",
+                bash(lacking + "can_install() { true; };" + install));
+    }
+
+    @Test
+    void shouldListEachSkippedClassOnceWithItsReason() throws Exception {
+        // given
+        String output =
+                """
+                [SKIPPED] MountIT: needs root
+                [SKIPPED] DriftTest: needs the package git
+                [SKIPPED] FlushTest: needs root
+                [SKIPPED] FlushTest: needs root
+                [WARNING] Tests run: 9, Failures: 0, Errors: 0, Skipped: 3
+                """;
+        Path log = Files.writeString(dir.resolve("test.log"), output);
+
+        // when
+        String summary = bash("summarize_tests " + log + " 0 1");
+
+        // then
+        assertEquals(
+                """
+                jpmxcfs: skipped some or all tests of these classes:
+                  needs root: FlushTest, MountIT
+                  needs the package git: DriftTest
+                jpmxcfs: 6 tests passed in 0 s; others were skipped, see above""",
+                summary.replaceFirst("in \\d+ s", "in 0 s"));
+    }
+
     /** The packages that a machine without any would get. */
     private static String missingForTests(String arguments) throws Exception {
         return bash(
