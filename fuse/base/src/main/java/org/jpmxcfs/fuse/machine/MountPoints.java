@@ -28,8 +28,25 @@ public final class MountPoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(MountPoints.class);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
+    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
     private MountPoints() {}
+
+    /** The remedy if {@code /dev/fuse} cannot be opened. */
+    public static String remedyForDevice() {
+        return IS_ROOT
+                ? "load the kernel's module with 'modprobe fuse', or give the container this device"
+                        + " (Docker: --device /dev/fuse --cap-add SYS_ADMIN)"
+                : "it needs root and the kernel's module 'fuse' (modprobe fuse)";
+    }
+
+    /** The remedy if the kernel refuses a mount. */
+    public static String remedyForRefusal() {
+        return IS_ROOT
+                ? "choose a directory that is not a mount point, or give the container the right to"
+                        + " mount (Docker: --device /dev/fuse --cap-add SYS_ADMIN)"
+                : "run it as root, on a directory that is not a mount point";
+    }
 
     /** Detaches the mount of a daemon that died, and requires a place for the next one. */
     public static void clear(Path mountPoint, Function<Path, String> stopCommand)

@@ -7,6 +7,7 @@ import jnr.ffi.LibraryLoader;
 import jnr.ffi.Runtime;
 import jnr.ffi.types.size_t;
 import jnr.ffi.types.ssize_t;
+import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.log.util.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,8 @@ class FuseDevice implements AutoCloseable {
                     path
                             + ": cannot be opened ("
                             + lastError()
-                            + "); it needs root and the kernel's module 'fuse' (modprobe fuse)");
+                            + "); "
+                            + MountPoints.remedyForDevice());
         }
         return new FuseDevice(descriptor);
     }

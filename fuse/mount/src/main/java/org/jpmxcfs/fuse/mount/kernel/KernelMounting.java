@@ -164,7 +164,8 @@ public record KernelMounting(
                     mountPoint
                             + ": the kernel refused the mount ("
                             + refusal
-                            + "); run it as root, on a directory that is not a mount point");
+                            + "); "
+                            + MountPoints.remedyForRefusal());
         }
         return OwnMount.at(resolved);
     }

@@ -89,8 +89,8 @@ public final class FuseMount implements Mount {
             }
             throw new UserException(
                     mountPoint
-                            + ": the kernel refused the mount; run it as root, with /dev/fuse, on a"
-                            + " directory that is not a mount point");
+                            + ": the kernel refused the mount; "
+                            + MountPoints.remedyForRefusal());
         }
         FuseMount mount = new FuseMount(libfuse, calls, threads, OwnMount.at(resolved), fuse);
         threads.start(STACK_BYTES, () -> mount.new Receiver());

@@ -1,6 +1,9 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +11,8 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import org.jpmxcfs.log.NeedsRoot;
+import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +40,16 @@ class FuseDeviceTest {
 
         // then
         assertEquals(Set.of(), UnansweredChanges.in(notes).undecided());
+    }
+
+    @Test
+    @NeedsRoot
+    void shouldNotAdviseRootToBecomeRoot() {
+        UserException refusal =
+                assertThrows(UserException.class, () -> FuseDevice.open("/dev/no-fuse"));
+
+        assertFalse(refusal.getMessage().contains("root"), refusal::getMessage);
+        assertTrue(refusal.getMessage().contains("--device /dev/fuse"), refusal::getMessage);
     }
 
     /** The next file to be opened would get its number, and could be the journal. */
