@@ -298,6 +298,7 @@ make_packages() {
         version=$("$root/fuse/src/build/version")
         printf '%s\n' "$version" >"$app/version"
     fi
+    [[ -e $app/sbom.cdx.json ]] || die "Maven makes no list of the libraries while it is offline: run 'mvn package' online"
     read -r version <"$app/version"
     architecture=${DEB_HOST_ARCH:-$(dpkg --print-architecture 2>/dev/null || uname -m)}
     made=("$directory/jpmxcfs-$version-$architecture.tar.gz")

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.testing.CommandRun;
 import org.jpmxcfs.fuse.testing.Workplace;
+import org.jpmxcfs.log.Prerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,8 @@ class PackageIT {
     @Test
     void shouldMakeAPackageAndATarballThatRunOutsideOfTheCheckout() throws IOException {
         // given: the build that runs this test has made the application
+        Prerequisites.require(
+                Files.exists(Daemon.BUILT.resolve("sbom.cdx.json")), "Maven to be online");
         String path = pathWithout("mvn");
         Path built = Daemon.BUILT.resolve("built");
         String digest = Files.exists(built) ? Files.readString(built) : "";
