@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
+import net.openhft.chronicle.core.Jvm;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.DurableFiles;
@@ -90,9 +91,14 @@ public final class ChronicleJournal implements Journal {
 
     // --- opening --------------------------------------------------------------------------------
 
-    /** Opens a journal, or creates it. The caller keeps other writers away. */
+    /**
+     * Opens a journal, or creates it. The caller keeps other writers away.
+     *
+     * @throws IllegalStateException if Java runs without the options that the message names
+     */
     public static ChronicleJournal open(JournalConfig config, InstantSource clock)
             throws JournalException {
+        requireJvmOptions();
         Path directory = config.directory();
         JournalDirectory.createDirectory(directory);
         JournalDirectory.deleteLeftOvers(directory);
@@ -113,6 +119,21 @@ public final class ChronicleJournal implements Journal {
         }
         journal.start();
         return journal;
+    }
+
+    /** Chronicle uses internals of the JDK, and its own errors do not name the remedy. */
+    private static void requireJvmOptions() {
+        Module jdk = Object.class.getModule();
+        Module chronicle = Jvm.class.getModule();
+        if (!jdk.isOpen("java.lang.reflect", chronicle)
+                || !jdk.isOpen("sun.nio.ch", chronicle)
+                || !jdk.isExported("jdk.internal.ref", chronicle)) {
+            throw new IllegalStateException(
+                    "the journal needs access to internals of the JDK; start Java with"
+                            + " --add-opens java.base/java.lang.reflect=ALL-UNNAMED"
+                            + " --add-opens java.base/sun.nio.ch=ALL-UNNAMED"
+                            + " --add-exports java.base/jdk.internal.ref=ALL-UNNAMED");
+        }
     }
 
     /** Closes the last segment of the previous run. With copy-on-write, that needs space. */

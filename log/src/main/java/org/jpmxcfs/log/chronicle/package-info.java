@@ -1,6 +1,10 @@
 /**
  * The journal on Chronicle Queue; no other package uses that library.
  *
+ * <p>Java must be started with {@code --add-opens java.base/java.lang.reflect=ALL-UNNAMED
+ * --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports
+ * java.base/jdk.internal.ref=ALL-UNNAMED}. {@code docs/internals/libraries.md} has an example.
+ *
  * <p>A journal is a directory of segments, one Chronicle cycle file each. A segment begins with a
  * start record, which names the journal and the index at which it continues. A start at an earlier
  * index than the end of the previous segment truncates the entries in between. Chronicle's appender
