@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
@@ -51,6 +52,9 @@ class ObservedNodeTest {
     private static final int BEHIND_MAX = 50;
     private static final int WRITER = 3;
 
+    /** For tests that wait for the copy of the log, or for a comparison with the mount. */
+    private static final LongSupplier FAST_CLOCK = () -> 10 * System.nanoTime();
+
     @TempDir private Path directory;
     private Path database;
     private Path mount;
@@ -68,6 +72,10 @@ class ObservedNodeTest {
     }
 
     private void begin() throws IOException {
+        begin(System::nanoTime);
+    }
+
+    private void begin(LongSupplier nanoClock) throws IOException {
         observer =
                 new ObservedNode(
                         "node1",
@@ -76,7 +84,8 @@ class ObservedNodeTest {
                         node.materializer,
                         database,
                         mount,
-                        new ReportStore.OfDaemon(new StatusEntries("node1", () -> 0)));
+                        new ReportStore.OfDaemon(new StatusEntries("node1", () -> 0)),
+                        nanoClock);
         observer.begin(null);
         awaitEquality();
     }
@@ -91,6 +100,8 @@ class ObservedNodeTest {
     @Test
     void shouldNotCopyALogLineAgainThatWasRedacted() throws Exception {
         // given
+        observer.close();
+        begin(FAST_CLOCK);
         String line =
                 "{\"uid\": 1, \"time\": 1800000000, \"pri\": 6, \"tag\": \"pvedaemon\", \"pid\": 5, \"node\": \"node3\", \"user\": \"alice@pve\", \"msg\": \"%s\"},\n";
         Path log = Files.writeString(mount.resolve(".clusterlog"), line.formatted("pw tiger"));
@@ -337,6 +348,8 @@ class ObservedNodeTest {
 
     @Test
     void shouldSayWhyPmxcfsTakesNoChangesAndThatItMovesOnUnnoticed() throws Exception {
+        observer.close();
+        begin(FAST_CLOCK);
         assertTrue(observer.trouble().orElseThrow().contains("systemctl start pve-cluster"));
 
         // when the mount has a file that the database lacks
@@ -366,7 +379,7 @@ class ObservedNodeTest {
         try (PeerDatabase ahead = new PeerDatabase(other, WRITER)) {
             ahead.create(0, "storage.cfg");
         }
-        begin();
+        begin(FAST_CLOCK);
 
         // when the database changes without a trace in any log
         Files.write(database, Files.readAllBytes(other), StandardOpenOption.WRITE);

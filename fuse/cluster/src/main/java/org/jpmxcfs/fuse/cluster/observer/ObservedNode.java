@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
@@ -80,12 +81,13 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final ProgressCheck comparison;
     private final ReportStore reports;
     private final AuthorExchange exchange;
+    private final LongSupplier nanoClock;
     private final BackgroundTask task =
             new BackgroundTask("observer", RETRY_NANOS, this::look, this::report);
     private WatchService notices; // null before the start
-    private long logCopiedNanos = System.nanoTime() - LOG_NANOS;
-    private long lookedNanos = System.nanoTime(); // at the mount
-    private long checkedNanos = System.nanoTime();
+    private long logCopiedNanos;
+    private long lookedNanos; // at the mount
+    private long checkedNanos;
     private volatile Optional<Lag> lag = Optional.empty();
 
     /** A file that pmxcfs has changed, while the tree stays at this version. */
@@ -103,6 +105,31 @@ public final class ObservedNode implements Ordering, Sequencer {
             Path database,
             Path mountPoint,
             ReportStore reports) {
+        this(
+                nodeName,
+                data,
+                journal,
+                materializer,
+                database,
+                mountPoint,
+                reports,
+                System::nanoTime);
+    }
+
+    /** The same with another clock for the intervals between its looks at the mount. */
+    ObservedNode(
+            String nodeName,
+            DataDirectory data,
+            ChronicleJournal journal,
+            Materializer materializer,
+            Path database,
+            Path mountPoint,
+            ReportStore reports,
+            LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+        this.lookedNanos = nanoClock.getAsLong();
+        this.checkedNanos = lookedNanos;
+        this.logCopiedNanos = lookedNanos - LOG_NANOS;
         this.membership = MemberList.single(nodeName);
         this.data = data;
         this.database = database;
@@ -171,8 +198,8 @@ public final class ObservedNode implements Ordering, Sequencer {
             return BackgroundTask.END;
         }
         follow();
-        if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
-            lookedNanos = System.nanoTime();
+        if (nanoClock.getAsLong() - lookedNanos >= LOOK_NANOS) {
+            lookedNanos = nanoClock.getAsLong();
             authors.writers().followMount();
             copyLog();
             checkProgress();
@@ -182,10 +209,11 @@ public final class ObservedNode implements Ordering, Sequencer {
 
     /** Catches up if pmxcfs has moved on unnoticed. If that fails, it is a trouble. */
     private void checkProgress() throws IOException {
-        if (System.nanoTime() - checkedNanos < (lag.isEmpty() ? CHECK_NANOS : BEHIND_CHECK_NANOS)) {
+        if (nanoClock.getAsLong() - checkedNanos
+                < (lag.isEmpty() ? CHECK_NANOS : BEHIND_CHECK_NANOS)) {
             return;
         }
-        checkedNanos = System.nanoTime();
+        checkedNanos = nanoClock.getAsLong();
         long version = materializer.tree().version();
         Optional<String> file = comparison.differingFile();
         if (comparison.haveReportsChanged()) {
@@ -205,10 +233,10 @@ public final class ObservedNode implements Ordering, Sequencer {
     }
 
     private void copyLog() throws IOException {
-        if (System.nanoTime() - logCopiedNanos < LOG_NANOS) {
+        if (nanoClock.getAsLong() - logCopiedNanos < LOG_NANOS) {
             return;
         }
-        logCopiedNanos = System.nanoTime();
+        logCopiedNanos = nanoClock.getAsLong();
         List<PeerLog.Line> lines = log.read();
         Set<PeerLog.Line> known =
                 materializer.tree().clusterLog().newest(ClusterLog.LINES_MAX).stream()

@@ -64,6 +64,7 @@ public class TreeOperations {
     private final Map<Long, String> computedNames = new HashMap<>(); // by inode
     private final int ownerGid;
     private final ChmodPolicy chmodPolicy;
+    private final long appendNanosMax;
     private final WaitingWrites waitingWrites = new WaitingWrites(WaitingWrites.WAIT_MAX);
     private volatile Runnable beforeWait = () -> {};
 
@@ -82,6 +83,28 @@ public class TreeOperations {
             String nodeName,
             int ownerGid,
             ChmodPolicy chmodPolicy) {
+        this(
+                trees,
+                sequencer,
+                authors,
+                virtualFiles,
+                nodeName,
+                ownerGid,
+                chmodPolicy,
+                APPEND_NANOS_MAX);
+    }
+
+    /** The same with another limit for the time in which a refused append is repeated. */
+    TreeOperations(
+            Supplier<Tree> trees,
+            Sequencer sequencer,
+            Authors authors,
+            VirtualFiles virtualFiles,
+            String nodeName,
+            int ownerGid,
+            ChmodPolicy chmodPolicy,
+            long appendNanosMax) {
+        this.appendNanosMax = appendNanosMax;
         this.trees = trees;
         this.sequencer = sequencer;
         this.authors = authors;
@@ -297,7 +320,7 @@ public class TreeOperations {
     private int append(Caller caller, Location at, byte[] data) {
         Mutation append = new Mutation.Write(at, Mutation.Write.AT_END, data);
         Outcome outcome = order(caller, at, append);
-        long endNanos = System.nanoTime() + APPEND_NANOS_MAX;
+        long endNanos = System.nanoTime() + appendNanosMax;
         while (outcome.refusal() == Refusal.FORBIDDEN) {
             if (System.nanoTime() - endNanos >= 0) {
                 return -Errnos.EBUSY;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
@@ -49,15 +50,19 @@ class TreeOperationsTest {
 
     private Tree tree = emptyTree();
     private final Order order = new Order();
-    private final TreeOperations operations =
-            new TreeOperations(
-                    () -> tree,
-                    order,
-                    (uid, pid, path) -> new Author(uid, 1000, pid, "test"),
-                    new VirtualFiles(List.of(new RrdFile(() -> new byte[] {'r'}))),
-                    "node1",
-                    GROUP,
-                    ChmodPolicy.STRICT);
+    private TreeOperations operations = operations(TimeUnit.MINUTES.toNanos(1));
+
+    private TreeOperations operations(long appendNanosMax) {
+        return new TreeOperations(
+                () -> tree,
+                order,
+                (uid, pid, path) -> new Author(uid, 1000, pid, "test"),
+                new VirtualFiles(List.of(new RrdFile(() -> new byte[] {'r'}))),
+                "node1",
+                GROUP,
+                ChmodPolicy.STRICT,
+                appendNanosMax);
+    }
 
     /** Orders mutations while there is a quorum. */
     private final class Order implements Sequencer {
@@ -167,6 +172,7 @@ class TreeOperationsTest {
 
     @Test
     void shouldGiveUpAnAppendThatTheLeaderKeepsRefusing() {
+        operations = operations(TimeUnit.MILLISECONDS.toNanos(100));
         order.instead = new Mutation.SetMtime(Location.of(""), 1);
 
         assertEquals(-Errnos.EBUSY, append("!"));
