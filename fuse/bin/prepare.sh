@@ -339,8 +339,9 @@ choose_tests() {
             *) for_maven+=("$word") ;;
         esac
     done
-    # The tag of JUnit on each test that mounts and belongs to the short suite; a fifth of the simulated clusters.
-    [[ $tests == whole ]] || for_maven=(-Dit.groups=short "${slow[@]}" -Dsimulation.seeds=200 "${for_maven[@]}")
+    # The tag of JUnit on each test that mounts and belongs to the short suite; a tenth of the simulated clusters.
+    [[ $tests == whole ]] ||
+        for_maven=(-Dit.groups=short "${slow[@]}" -Dsimulation.seeds=100 -Dspotless.check.skip "${for_maven[@]}")
 }
 
 # Runs `mvn verify` with these further arguments. A test that fails ends neither its module nor those behind it, and it

@@ -1,9 +1,11 @@
 package org.jpmxcfs.bench.faults;
 
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class JournalScenarioTest {
     private static final long SEEDS = Long.getLong("journal.seeds", 20);
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clusters in sites between which a message takes up to 80 ms need no settings for that. */
 @Tag("computing")
+@Tag("slow")
 class DistantSitesTest {
     private static final long SECONDS = 1_000_000_000L;
     private static final int SITES = 3;

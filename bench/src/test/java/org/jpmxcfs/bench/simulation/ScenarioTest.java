@@ -13,6 +13,7 @@ import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.transport.raft.core.Input;
 import org.jpmxcfs.transport.raft.core.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,6 +26,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "RANDOM.*")
+    @Tag("slow")
     void shouldSurviveWhatHarmsWithAKnownFault(ClusterScenario scenario) {
         for (long seed = 1; seed <= 10; seed++) {
             scenario.accept(seed);

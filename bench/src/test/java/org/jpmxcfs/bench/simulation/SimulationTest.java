@@ -30,6 +30,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRideThroughShortStallsAndGiveUpQuorumInLongOnes() {
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.SHORT_STALLS);
         Seeds.play(FIRST, SEEDS / 10, ClusterScenario.LONG_STALL);

@@ -26,6 +26,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RandomEntries;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -155,6 +156,7 @@ class AuditChainTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFitAfterTheStateOfAnotherNodeReplacedTheEntries() throws Exception {
         // given
         ChainHead known = write();
@@ -190,6 +192,7 @@ class AuditChainTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRecordAReplacedStateOnceUntilItIsDropped() throws Exception {
         // given
         write();
@@ -264,6 +267,7 @@ class AuditChainTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFitAfterARequestWasRemovedAndStillFindChanges() throws Exception {
         // given
         ChainHead known = write();

@@ -15,6 +15,7 @@ import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -167,6 +168,7 @@ class CompressionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverReturnAWrongEntryFromADamagedBlock() throws Exception {
         // given
         Path segment;

@@ -74,6 +74,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverGiveOutAWrongEntryWhateverBitOfTheFileFlips() throws Exception {
         // given
         List<Entry> entries = write(1);

@@ -17,6 +17,7 @@ import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class DeletedFilesTest {
     private final ManualClock clock = new ManualClock();
 
     @Test
+    @Tag("slow")
     void shouldKeepTheNewestSegmentWhateverBecomesOfItsDirectory() throws Exception {
         for (Destruction destruction : Destruction.values()) {
             // given
@@ -107,6 +109,7 @@ class DeletedFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseChangesAsOnAFullDiskWhileItsFilesCannotBeWritten() throws Exception {
         // given
         Path directory = parent.resolve("journal");

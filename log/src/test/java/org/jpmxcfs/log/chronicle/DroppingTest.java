@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class DroppingTest {
 
     /** An empty file would keep each reader waiting from then on, for as long as it is there. */
     @Test
+    @Tag("slow")
     void shouldLeaveNoEmptyFileWhereReadersBeginMeanwhile() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(READERS);
         try (ChronicleJournal journal = ChronicleJournal.open(config(), clock)) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import org.jpmxcfs.log.JournalReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class ReaderLockTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepSegmentsForAnotherProcessUntilItDies() throws Exception {
         try (ChronicleJournal journal = write()) {
             // given

@@ -25,6 +25,7 @@ import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.chronicle.plain.PlainAppender;
 import org.jpmxcfs.log.model.Entry;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class RecordedJournalTest {
 
     @ParameterizedTest
     @MethodSource("recorded")
+    @Tag("slow")
     void shouldReadWhatChroniclesTailerReads(String name) throws Exception {
         // given
         unpack(name);

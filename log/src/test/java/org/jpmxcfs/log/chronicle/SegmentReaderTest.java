@@ -20,6 +20,7 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class SegmentReaderTest {
     private final ManualClock clock = new ManualClock();
 
     @Test
+    @Tag("slow")
     void shouldEndWithTheEntriesThatCountWhateverTheWriterTruncates() throws Exception {
         long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import org.jpmxcfs.log.JournalException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class SegmentStartsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldListSegmentsAsTheyAreCompressed() throws Exception {
         // given a journal that stays open, and a segment that cannot be read
         try (ChronicleJournal journal = open(0)) {
@@ -66,6 +68,7 @@ class SegmentStartsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldDoWithoutADamagedFile() throws Exception {
         // given
         long last = write();

@@ -17,6 +17,7 @@ import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class SnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadWhatCountsFromAnyEntryOn() throws Exception {
         try (ChronicleJournal journal = open()) {
             // given: several segments, one of which takes entries back, and marks in between

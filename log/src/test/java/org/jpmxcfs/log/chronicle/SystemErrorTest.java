@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jpmxcfs.log.NeedsRoot;
 import org.jpmxcfs.log.Prerequisites;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class SystemErrorTest {
 
     @Test
     @NeedsRoot
+    @Tag("slow")
     void shouldRecogniseAnErrorInAnotherLanguage() throws Exception {
         // given
         Prerequisites.requireSysAdmin();

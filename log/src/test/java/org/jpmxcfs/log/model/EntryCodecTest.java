@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jpmxcfs.log.TestSeed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EntryCodecTest {
@@ -197,6 +198,7 @@ class EntryCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveAValueOrARefusalForAnyBytes() {
         // given
         long seed = TestSeed.get();

@@ -30,6 +30,7 @@ import org.jpmxcfs.materializer.sqlite.SqliteStore;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeDigest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class BridgePlannerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBridgeRandomDamageAtTheCostOfFewReadableEntries() throws IOException {
         Path parent = directory;
         List<Long> costs = new ArrayList<>();

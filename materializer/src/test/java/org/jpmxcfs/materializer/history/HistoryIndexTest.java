@@ -136,6 +136,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoadTheSameContentsWhateverPositionTheDatabaseHas() throws IOException {
         // given
         Random random = new Random(TestSeed.get());
@@ -170,6 +171,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRebuildTheDatabaseOfAFullReplay() throws IOException {
         // given
         Random random = new Random(TestSeed.get());
@@ -322,6 +324,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotReplayTheJournalForATemporaryFileThatWasLeftBehind() throws IOException {
         // given
         indexing = indexer(5);
@@ -640,6 +643,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAgreeOnceTheBaseHasPassedATransfer() throws IOException {
         // given
         long seed = TestSeed.get();
@@ -908,6 +912,7 @@ class HistoryIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadNoMoreEntriesOfAJournalTenTimesAsLong() throws IOException {
         // given
         Random random = new Random(7);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PathHistoryTest {
@@ -143,6 +144,7 @@ class PathHistoryTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindOldChangesBeforeManyOthers() throws Exception {
         // given
         story.directories("d").create("d/a", "one").rename("d/a", "b").create("status", "ok");

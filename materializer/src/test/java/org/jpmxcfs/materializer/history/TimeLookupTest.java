@@ -20,6 +20,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class TimeLookupTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadFewEntriesWhileTheClocksAgree() throws IOException {
         write(entry -> random.nextInt(9_000));
         CountedEntries counted = new CountedEntries(entries());
@@ -65,6 +67,7 @@ class TimeLookupTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithTheSearchWhateverTheClocksAndTheBase() throws IOException {
         int wrongFrom = random.nextInt(ENTRIES);
         int wrongTo = wrongFrom + random.nextInt(PART_ENTRIES);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jpmxcfs.log.TestSeed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimeSearchTest {
@@ -116,6 +117,7 @@ class TimeSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindTheStateOfATimeWhateverOneClockOfThreeSays() {
         long seed = TestSeed.get();
         Random random = new Random(seed);

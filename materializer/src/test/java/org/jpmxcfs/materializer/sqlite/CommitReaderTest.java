@@ -101,6 +101,7 @@ class CommitReaderTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveARowOrNoneWhicheverByteOfItsPageIsDamaged() throws Exception {
         WalTarget target = new WalTarget(directory);
         byte[] whole = target.seeds().get(0);

@@ -121,6 +121,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellASingleFlippedBitFromAnEdit() throws IOException {
         byte[] intact = Files.readAllBytes(file());
         Random random = new Random(42);

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.views.Guest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers beside the writer see only states that there were, and never one older than known. */
@@ -141,6 +142,7 @@ class ConcurrentReadersTest {
 
     /** As tools replace a configuration, and as a guest migrates. */
     @Test
+    @Tag("slow")
     void shouldNeverMissAGuestWhoseConfigurationIsReplacedOrMoved() throws Exception {
         // given
         TreeDriver t = new TreeDriver();

@@ -13,6 +13,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -254,6 +255,7 @@ class RulesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseMoreEntriesThanTheLimit() {
         // given
         int made = t.tree.nodeCount();

@@ -22,6 +22,7 @@ import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.model.TreePaths;
 import org.jpmxcfs.log.util.Sha256;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TransferTest {
@@ -243,6 +244,7 @@ class TransferTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeAndStoreTheSameWhateverWasPending() {
         long seed = TestSeed.get();
         for (int round = 0; round < 60; round++) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GuestPropertiesTest {
@@ -62,6 +63,7 @@ class GuestPropertiesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeUnderTwentyMillisecondsWhenThereAreFiveThousandGuests() {
         // given
         String config =

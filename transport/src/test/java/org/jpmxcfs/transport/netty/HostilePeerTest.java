@@ -25,6 +25,7 @@ import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -250,6 +251,7 @@ class HostilePeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndWhateverBeginsWithRandomBytes() throws IOException {
         RandomGenerator random = new SplittableRandom(SEED);
         for (int round = 0; round < 24; round++) {
@@ -301,6 +303,7 @@ class HostilePeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLinkANewMemberAmongAThousandIdleConnections() throws IOException {
         List<Socket> idle = new ArrayList<>();
         try (TestNode three = new TestNode(cluster.identity(3))) {
@@ -323,6 +326,7 @@ class HostilePeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCloseWhoSaysNothing() throws IOException {
         LinkSettings usual = LinkSettings.defaults();
         try (TestNode brief = new TestNode(cluster.identity(3), 0, usual, TestNode::echo);

@@ -26,6 +26,7 @@ import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.jpmxcfs.transport.raft.wire.MessageCodec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NettyLinksTest {
@@ -144,6 +145,7 @@ class NettyLinksTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellLargeValuesWithoutLoss() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(cluster.identity(2))) {

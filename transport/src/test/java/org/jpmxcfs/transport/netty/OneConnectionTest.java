@@ -20,6 +20,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.transport.raft.node.LinkIdentity;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes share one connection, whichever of them has dialled it. */
@@ -48,6 +49,7 @@ class OneConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeDialledByTheOtherNodeWhereAFirewallStopsTheFirst() throws IOException {
         try (TestNode one = new TestNode(cluster.identity(1));
                 TestNode two = new TestNode(second)) {
@@ -65,6 +67,7 @@ class OneConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeRestoredAtOnceByTheNodeThatAloneGetsThroughAFirewall() throws IOException {
         long patienceNanos = TimeUnit.SECONDS.toNanos(4);
         LinkSettings settings = Times.patient(patienceNanos);

@@ -21,6 +21,7 @@ import org.jpmxcfs.transport.raft.node.LinkStatus;
 import org.jpmxcfs.transport.raft.wire.ClientRequest;
 import org.jpmxcfs.transport.raft.wire.Message;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes with two links, of which the second has the higher priority. */
@@ -57,6 +58,7 @@ class RedundantLinksTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldChangeToTheSpareLinkBeforeTheConnectionEndsAndReturn() throws IOException {
         // given
         connect(Times.patient());
@@ -97,6 +99,7 @@ class RedundantLinksTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepOneConnectionToAnOlderVersionAndDialTheOtherLinkWhenItEnds() throws IOException {
         one = new TestNode(cluster.identity(1));
         try (SSLServerSocket second = RawTls.listen(cluster.identity(2))) {

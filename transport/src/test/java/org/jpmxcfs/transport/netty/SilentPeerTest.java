@@ -87,6 +87,7 @@ class SilentPeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepAConnectionThatAnswers() throws IOException {
         try (SSLServerSocket server = RawTls.listen(silent);
                 TestNode one = impatient(LONG_MILLIS)) {
@@ -133,6 +134,7 @@ class SilentPeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCutAPeerThatPingsAndDoesNotRead() throws IOException {
         try (LogLines log = new LogLines();
                 TestNode one = new TestNode(cluster.identity(1));
@@ -152,6 +154,7 @@ class SilentPeerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSendHeartbeatsWhileEntriesQueueToASlowReader() throws IOException {
         try (SSLServerSocket server = RawTls.listen(silent);
                 TestNode one = new TestNode(cluster.identity(1))) {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.log.Prerequisites;
 import org.jpmxcfs.log.util.Polling;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class RrdArchiveTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCreateFilesItselfWhenRrdcachedMayOnlyUpdateThem() throws Exception {
         // given
         Prerequisites.requireProgram(RRDCACHED, "rrdcached");
@@ -110,6 +112,7 @@ class RrdArchiveTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowRrdcachedWhenItIsRestartedAndWhenItEnds() throws Exception {
         // given
         Prerequisites.requireProgram(RRDCACHED, "rrdcached");

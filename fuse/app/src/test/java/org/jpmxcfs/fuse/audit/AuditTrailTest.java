@@ -46,6 +46,7 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -442,6 +443,7 @@ class AuditTrailTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellOfItsNewestHashAlsoIfItRemembersManyJournals() throws Exception {
         StatusEntries entries = new StatusEntries("a", () -> 0);
         try (StoredNode a = StoredNode.open(dataDir);

@@ -56,6 +56,7 @@ import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ class RedactedCopiesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveThePasswordInNoFileAndNoOutput() throws Exception {
         // given
         Random random = TestSeed.random();

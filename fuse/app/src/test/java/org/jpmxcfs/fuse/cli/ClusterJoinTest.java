@@ -51,6 +51,7 @@ import org.jpmxcfs.transport.pki.Certificates;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,6 +265,7 @@ class ClusterJoinTest {
 
     @ParameterizedTest
     @CsvSource({"--yes, false", "--replace, false", "--yes, true", "--replace, true"})
+    @Tag("slow")
     void shouldHaveItsTreeAgainIfItLeavesBeforeItHasThatOfTheCluster(
             String option, boolean isStarted) throws Exception {
         // given

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ class CompletionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldOfferOnlyValuesThatAreAccepted() {
         CommandLine completed = program();
         Completion.script(completed);

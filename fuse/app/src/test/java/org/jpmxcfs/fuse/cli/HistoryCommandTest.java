@@ -37,6 +37,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +162,7 @@ class HistoryCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveTheHistoryToThePagerOnATerminal() throws Exception {
         // given
         String command = "\"$JAVA\" $OPENS %s history %s --steps --data-dir=\"$DATA\"";
@@ -591,6 +593,7 @@ class HistoryCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWatchInTheWordsOfTheHistory() throws Exception {
         StringWriter seen = new StringWriter();
         watchUntil(() -> seen.toString().lines().count() > 2, seen, "nodes");

@@ -34,6 +34,7 @@ import org.jpmxcfs.log.util.Polling;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -273,6 +274,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitForADaemonWhileItsReplayAdvances() throws Exception {
         // given
         java(
@@ -578,7 +580,8 @@ class LauncherTest {
     @Test
     void shouldRunTheWholeSuiteOrANamedTestWhereItIsAsked() throws Exception {
         assertEquals(
-                "short: -Dit.groups=short -Dtest.excluded=slow -Dsimulation.seeds=200 -pl log -am",
+                "short: -Dit.groups=short -Dtest.excluded=slow -Dsimulation.seeds=100"
+                        + " -Dspotless.check.skip -pl log -am",
                 chosenTests("-pl log -am"));
         assertEquals("whole: -pl log -am", chosenTests("-pl log --all -am"));
         assertTrue(chosenTests("-pl log,fuse -am").contains(" -pl log,fuse/app,fuse/base,"));

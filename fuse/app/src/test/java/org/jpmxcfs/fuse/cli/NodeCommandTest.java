@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.log.NeedsRoot;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -374,6 +375,7 @@ class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldUnpackAlsoWithTheOptionsThatScriptsAlwaysGive() throws Exception {
         change(old, GUEST, "memory: 1024");
         backUpEncrypted();
@@ -395,6 +397,7 @@ class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseWhatIsNoWholeArchiveAndChangeNothing() throws Exception {
         // given
         change(old, GUEST, "memory: 1024");

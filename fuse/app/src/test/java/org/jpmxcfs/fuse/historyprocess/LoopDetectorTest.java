@@ -8,6 +8,7 @@ import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test's own thread stands for one of the history process. */
@@ -17,6 +18,7 @@ class LoopDetectorTest {
     private final LoopDetector detector = new LoopDetector(STEP.multipliedBy(3), Duration.ZERO);
 
     @Test
+    @Tag("slow")
     void shouldFindAThreadThatNeverWaits() {
         Optional<ThreadInfo> found = Optional.empty();
         for (int i = 0; i < 1_000 && !isThisThread(found); i++) {

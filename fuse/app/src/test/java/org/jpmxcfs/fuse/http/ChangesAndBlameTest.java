@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.jpmxcfs.log.model.Author;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class ChangesAndBlameTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveLongListsWholeOnShorterPages() throws Exception {
         String rules =
                 IntStream.range(0, 3_000)

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ class HostileClientsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerOthersWhileAThousandClientsSendAByteASecond() throws Exception {
         // given
         List<SocketChannel> slow = new ArrayList<>();

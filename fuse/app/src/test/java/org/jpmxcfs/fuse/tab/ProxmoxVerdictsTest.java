@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Row;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindBySettingOnlyReadableObjects() throws IOException {
         // The single letters match settings of most kinds of object.
         for (String setting : List.of("e", "a", "memory", "lxc", "password", "key", "vnet")) {
@@ -134,6 +136,7 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSearchOnlyWhatTheUserSees() throws IOException {
         for (String words : List.of("carol", "vault", "NoAccess except", "101", "dmz")) {
             List<Row> all = rows(author, search(words));
@@ -176,6 +179,7 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPlanAnUndoOnlyForWhoReadsItsObject() throws IOException {
         Map<String, String> edits =
                 Map.of(
@@ -208,6 +212,7 @@ class ProxmoxVerdictsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFillEachPageWithReadableChangesOnly() throws IOException {
         for (Verdict verdict : verdicts) {
             List<Row> all = rows(verdict, filter("", ""));

@@ -22,6 +22,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ class TabGapsTest {
         "x.x.xx xx.x.x, 5 4 3 2 1 0",
         ".x..xx .x..xx, 5 4 T (1) 1 T (start)"
     })
+    @Tag("slow")
     void shouldShowEachEditThatAnyNodeHasOnceAndARowForTheRest(String seen, String trail)
             throws IOException {
         for (String edits : seen.split(" ", -1)) {

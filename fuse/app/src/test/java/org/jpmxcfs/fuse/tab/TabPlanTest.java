@@ -25,6 +25,7 @@ import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,7 @@ class TabPlanTest {
                     nodes/node1/qemu-server/100.conf; name: a; name: b; the configuration of a guest
                     priv/storage/nas.pw; ''; ''; a secret
                     """)
+    @Tag("slow")
     void shouldGiveTheReasonAndTheCommandWhereItHasNoRequests(
             String path, String before, String after, String reason) throws IOException {
         TabPlan plan = planOf(path, before, after);
@@ -159,6 +161,7 @@ class TabPlanTest {
         "a b, b a, c b a, c a b, true",
         "a b c, a c, d a c, d b a c, false"
     })
+    @Tag("slow")
     void shouldCallAChangeOfRulesUndoneInSpiteOfLaterOnes(
             String before, String after, String later, String now, boolean isUndone)
             throws IOException {
@@ -266,6 +269,7 @@ class TabPlanTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCallAChangeUndoneWhoseFileProxmoxHasLeftEmpty() throws IOException {
         long change = history.save("a@pve", FIREWALL, "[RULES]\nIN DROP\n");
         history.save("a@pve", FIREWALL, "");

@@ -23,6 +23,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,7 @@ class TabReadingTest {
                     datacenter.cfg $ http_proxy: http://a $ http_proxy: http://b $ Datacenter Options: HTTP proxy: http://a -> http://b $ ''
                     priv/shadow.cfg $ b:x: $ b:y: $ User b@pve: Password changed $ secret
                     """)
+    @Tag("slow")
     void shouldUseTheWordsOfProxmoxAndMarkWhatMatters(
             String file, String before, String after, String words, String emphasis)
             throws IOException {
@@ -181,6 +183,7 @@ class TabReadingTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldShowARequestWithoutValuesOnlyToWhoReadsTheLog() throws IOException {
         ClusterStory story = history.story();
         story.later(ClusterStory.worker("bob@pve", "update VM 100: -cipassword SECRET"));

@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.tab.TabChanges.Setting;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class TabUndoTest {
         "cipassword, SECRET, false, false",
         "new-option, SECRET, false, false"
     })
+    @Tag("slow")
     void shouldLeaveToTheCommandWhatTheUserCannotSend(
             String name, String value, boolean isSentByOwner, boolean isSentByRoot)
             throws IOException {
@@ -182,6 +184,7 @@ class TabUndoTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotCallAChangeUndoneThatOnlyTheCommandCanUndo() throws IOException {
         history.save("a@pve", WEB, "cores: 1\n");
         long damage = history.save("a@pve", WEB, "\0\0\0");

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jpmxcfs.fuse.testing.Until;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ class DataDirectoryWatchTest {
                 "rm data/.pmxcfs.lockfile",
                 "cp -a data copy && mv data elsewhere && mv copy data"
             })
+    @Tag("slow")
     void shouldLoseNoChangeWhateverIsDeleted(String command) throws Exception {
         DataDirectory data = new DataDirectory(parent.resolve("data"));
         Path killed = parent.resolve("killed");

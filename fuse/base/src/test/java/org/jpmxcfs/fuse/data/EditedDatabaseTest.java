@@ -31,6 +31,7 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -346,6 +347,7 @@ class EditedDatabaseTest {
                 "parent = 1048576",
                 "version = version + 1048576"
             })
+    @Tag("slow")
     void shouldRebuildWhereASingleBitBreaksARowAfterACrash(String flip) throws Exception {
         // given
         Files.delete(dir.resolve(".written"));

@@ -37,6 +37,7 @@ import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.transport.Logged;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnnounceWhatALowerLimitDeletesAndWait() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -227,6 +229,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWarnOnceOfAReaderOnlyWhileItKeepsWhatIsDue() throws Exception {
         Process reader = null;
         StoredNode.open(dataDir).close(); // leaves a segment without entries
@@ -291,6 +294,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeNothingAwayFromWhoReadsThePastInTheSameProcess() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -312,6 +316,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellThePastAndMoveTheBaseOverCompressedSegments() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given
@@ -584,6 +589,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeginTheHistoryAnewWhenTheJournalGrowsFasterThanItCanBeMovedOn() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir)) {
             // given: a journal that was below its limit, and is far above it now
@@ -602,6 +608,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldHoldTheLimitByItselfWhileMuchIsWritten() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir);
                 Retention retention = retention(node)) {
@@ -618,6 +625,7 @@ class RetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepUpAnIndexOfTheHistory() throws Exception {
         try (StoredNode node = StoredNode.open(dataDir);
                 Retention retention = retention(node, new History(Duration.ofDays(1), 1 << 30))) {

@@ -21,6 +21,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.materializer.sqlite.DatabaseCheck;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ class TouchedDatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeTheWholeStateWhicheverPageHasGoneBadSinceItWasClosed() throws Exception {
         // given
         String digest;
@@ -179,6 +181,7 @@ class TouchedDatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotTakeItsOwnWorkForThatOfOthers() throws Exception {
         try (StoredNode node = open()) {
             for (int i = 0; i < 50; i++) {

@@ -30,6 +30,7 @@ import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.pki.CmsReader;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,7 @@ class ArchiveTest {
 
     /** Each format has its sample, which later versions must open. */
     @Test
+    @Tag("slow")
     void shouldOpenArchivesOfEveryFormat() throws IOException {
         for (int format = 1; format <= Manifest.FORMAT; format++) {
             InputStream sample =

@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.transport.FreePort;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server for four connections, and clients that want all of them. */
@@ -65,6 +66,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCloseTheConnectionsOfAClientThatTakesNoAnswers() throws IOException {
         for (int i = 0; i < CONNECTIONS_MAX; i++) {
             connect("127.0.0.1")

@@ -34,6 +34,7 @@ import org.jpmxcfs.transport.pki.Keys;
 import org.jpmxcfs.transport.pki.Pem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,6 +109,7 @@ class TlsTest {
 
     /** A browser does so when its page no longer needs the answer. */
     @Test
+    @Tag("slow")
     void shouldNotCountARequestThatItsClientHasGivenUp() throws Exception {
         // given a server for one connection
         int small = FreePort.next();

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,7 @@ class HistorySupervisorTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLetAClientRetryWhileTheFirstAnswerIsLate() throws IOException {
         supervise(FREEZES, keeping(NEVER, NEVER, NEVER), NEVER);
         byte[] request = "{}\n".getBytes(StandardCharsets.UTF_8);
@@ -103,6 +105,7 @@ class HistorySupervisorTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReplaceAProcessThatStopsAnswering() {
         Duration soon = Duration.ofMillis(50);
         Duration later = Duration.ofMillis(500);

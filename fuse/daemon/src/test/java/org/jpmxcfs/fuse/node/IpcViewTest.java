@@ -23,11 +23,13 @@ import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.Messages;
 import org.jpmxcfs.transport.ipc.RecordingSequencer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What clients get by IPC while files are replaced, as tools do it: by a rename over the old one.
  */
+@Tag("slow")
 class IpcViewTest {
     private static final int REPLACEMENTS = 50_000;
     private static final String GUEST = "nodes/node1/qemu-server/100.conf";

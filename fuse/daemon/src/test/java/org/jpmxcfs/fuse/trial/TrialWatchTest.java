@@ -24,6 +24,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +163,7 @@ class TrialWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowTheOthersWhereTheyHaveConfirmedTheNewConfig() throws IOException {
         // given
         useNewConfigWithoutQuorum();
@@ -176,6 +178,7 @@ class TrialWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowTheOthersWhereTheyHaveBegunAnotherTrial() throws IOException {
         // given
         useNewConfigWithoutQuorum();
@@ -224,6 +227,7 @@ class TrialWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldUndoNothingIfTheClockIsCorrectedSoonAfterAStart() throws IOException {
         // given
         second.close();

@@ -32,6 +32,7 @@ import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -172,6 +173,7 @@ class TrialsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldHaveOneOutcomeWhereItIsConfirmedAtItsEnd() throws Exception {
         for (int round = 0; round < 30; round++) {
             // given
@@ -361,6 +363,7 @@ class TrialsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSaveMoreThanAFileOfTheTreeHolds() throws IOException {
         // given
         byte[] random = new byte[1 << 20];
@@ -403,6 +406,7 @@ class TrialsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseFilesThatAreOnlySmallWhenCompressed() throws IOException {
         // given
         for (int i = 0; i < SavedFiles.UNPACKED_BYTES_MAX / Limits.FILE_BYTES_MAX; i++) {
@@ -421,6 +425,7 @@ class TrialsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldUndoALargerTrialOfAnEarlierVersionFileByFile() throws IOException {
         // given: its one part has 125 MiB of files, which were deleted since
         trials.begin(ANNA, "a", LENGTH, List.of("sdn"));

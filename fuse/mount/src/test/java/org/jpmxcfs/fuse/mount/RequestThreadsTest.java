@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.transport.raft.core.RaftSettings;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,6 +126,7 @@ class RequestThreadsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 9, RaftSettings.REQUEST_COUNT_MAX})
+    @Tag("slow")
     void shouldReceiveRequestsWhileOthersWait(int waiting) throws Exception {
         for (boolean isWaiting : new boolean[] {true, false}) {
             RequestThreads many = new RequestThreads(Path.of("/mnt"), isWaiting);

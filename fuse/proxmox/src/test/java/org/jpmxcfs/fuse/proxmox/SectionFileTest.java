@@ -9,6 +9,7 @@ import java.util.Random;
 import org.jpmxcfs.fuse.proxmox.SectionFile.Section;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SectionFileTest {
@@ -88,6 +89,7 @@ class SectionFileTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepAnyTextAndAllOtherSections() {
         long seed = TestSeed.get();
         Random random = new Random(seed);

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Member;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -293,6 +294,7 @@ class CorosyncConfTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseOrKeepAnyChange() throws Exception {
         // given
         long seed = TestSeed.get();

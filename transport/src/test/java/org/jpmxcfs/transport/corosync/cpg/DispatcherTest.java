@@ -17,6 +17,7 @@ import org.jpmxcfs.transport.libc.LibC;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The thread of a connection and its callers, with a pipe in Corosync's place. */
@@ -150,6 +151,7 @@ class DispatcherTest {
     }
 
     @RepeatedTest(200) // the one or the other is told of the end
+    @Tag("slow")
     void shouldEndWhileACallerWaits() {
         // given
         CompletableFuture<Void> isInside = new CompletableFuture<>();

@@ -14,6 +14,7 @@ import org.jpmxcfs.transport.corosync.wire.Envelope;
 import org.jpmxcfs.transport.corosync.wire.MessageType;
 import org.jpmxcfs.transport.corosync.wire.StatusMessage;
 import org.jpmxcfs.transport.corosync.wire.WireLogLine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ class StatusScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
+    @Tag("slow")
     void shouldSayWhatTheRecordedDaemonSaid(String name) {
         StatusReplay replay = new StatusReplay(name);
 

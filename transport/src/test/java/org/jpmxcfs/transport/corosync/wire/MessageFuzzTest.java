@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.transport.corosync.Recording;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Recorded messages, mutilated: a value or a refusal. {@code -Dseed=S} repeats a run. */
@@ -26,6 +27,7 @@ class MessageFuzzTest {
     private final RandomGenerator random = new SplittableRandom(SEED);
 
     @Test
+    @Tag("slow")
     void shouldGiveMessageOrRefusalForAnyBytes() {
         List<byte[]> samples = samples();
         int refused = 0;
@@ -58,6 +60,7 @@ class MessageFuzzTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFitEveryLineIntoTheRing() throws MalformedException {
         LogRing ring = new LogRing();
         List<WireLogLine> all = new ArrayList<>();

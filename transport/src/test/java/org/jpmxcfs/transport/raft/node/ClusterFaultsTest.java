@@ -238,6 +238,7 @@ class ClusterFaultsTest {
      * The mount has threads for these callers and for readers, and waits 5 s for its last answers.
      */
     @Test
+    @Tag("slow")
     void shouldLimitTheCallersThatWaitAndEndTheirWaitBeforeAStop() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (TestCluster cluster = TestCluster.started(directory, 1)) {

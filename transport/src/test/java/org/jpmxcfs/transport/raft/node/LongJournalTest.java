@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose journals hold a long history, with several terms and members. */
+@Tag("slow")
 class LongJournalTest {
     private static final int ENTRIES = 3 * ReplicaStorage.OUTLINE_INTERVAL;
     private static final int LAST_TERM = 7;

@@ -19,6 +19,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.MalformedException;
 import org.jpmxcfs.log.model.RandomEntries;
 import org.jpmxcfs.log.model.SnapshotMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random messages there and back, and random bytes. {@code -Dseed=S} repeats a run. */
@@ -53,6 +54,7 @@ class MessageCodecFuzzTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseEveryChangedByte() {
         for (int round = 0; round < 200; round++) {
             byte[] bytes = encode(message());
@@ -68,6 +70,7 @@ class MessageCodecFuzzTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveMessageOrRefusalForAnyBytesWithRightChecksum() {
         int refused = 0;
         for (int round = 0; round < ROUNDS; round++) {

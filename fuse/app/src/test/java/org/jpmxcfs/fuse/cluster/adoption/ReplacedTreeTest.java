@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.views.Guest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class ReplacedTreeTest {
      * back. So any of them may be in either directory.
      */
     @Test
+    @Tag("slow")
     void shouldBringTheTreeBackWhereverAJoinWasKilled() throws IOException {
         int fileCount = filesOf(nodeWithGuest("whole")).size();
         assertTrue(fileCount >= 3, "files: " + fileCount);

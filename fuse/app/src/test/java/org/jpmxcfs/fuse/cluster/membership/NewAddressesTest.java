@@ -23,6 +23,7 @@ import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class NewAddressesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldChangeNothingIfAMemberIsNotReachedAtItsNewAddress() throws Exception {
         int port = nodes.get(1).stored.identity().port();
         try (ServerSocket other = new ServerSocket(port, 0, InetAddress.getByName(SECOND))) {
@@ -90,6 +92,7 @@ class NewAddressesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRestoreTheQuorumFromTheNodeWithTheShortestJournal() throws Exception {
         // given four nodes that look for each other where none is, the first with a short journal
         grow();

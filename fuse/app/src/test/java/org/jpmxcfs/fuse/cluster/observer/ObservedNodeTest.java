@@ -141,6 +141,7 @@ class ObservedNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRecordEveryChangeAsOneEntry() throws Exception {
         long seed = TestSeed.get();
         Random random = new Random(seed);

@@ -26,6 +26,7 @@ import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class NodeRenameTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFinishWhereverItWasKilled() throws IOException {
         // given
         long first = StoppedMachine.lastIndex(machine);

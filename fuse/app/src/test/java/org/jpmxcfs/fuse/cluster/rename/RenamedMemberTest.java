@@ -21,10 +21,12 @@ import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member of a cluster of the program's own engine gets another name. */
+@Tag("slow")
 class RenamedMemberTest {
     private static final Set<String> CHANGES = Set.of("replace", "move", "delete");
 

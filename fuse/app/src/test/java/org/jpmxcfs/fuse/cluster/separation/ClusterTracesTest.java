@@ -21,6 +21,7 @@ import org.jpmxcfs.fuse.proxmox.StoppedMachine;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class ClusterTracesTest {
 
     /** {@link NodeSeparationTest} has a cluster without an authority. */
     @Test
+    @Tag("slow")
     void shouldFinishWhereverItWasKilled() throws IOException {
         // given
         long first = StoppedMachine.lastIndex(machine) + 1;

@@ -19,6 +19,7 @@ import org.jpmxcfs.fuse.proxmox.StoppedMachine;
 import org.jpmxcfs.log.util.FileTree;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class NodeSeparationTest {
 
     /** The journal has each step, so that a new machine can be as the kill has left the old one. */
     @Test
+    @Tag("slow")
     void shouldFinishWhereverItWasKilled() throws IOException {
         // given
         long first = StoppedMachine.lastIndex(machine) + 1;

@@ -18,6 +18,7 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class RequestUsersTest {
         "1, API",
         "1 . . . . . . . . . . . ann, API"
     })
+    @Tag("slow")
     void shouldNameAUserOnlyIfNoOtherFits(String events, String expected) throws IOException {
         // when
         for (String event : events.split(" ", -1)) {
@@ -114,6 +116,7 @@ class RequestUsersTest {
         "ann access/acl user.cfg; ann access/acl user.cfg, ann ann",
         "ann nodes/node1/qemu/100/config sdn/mac-cache.json; bob cluster/sdn/zones, API"
     })
+    @Tag("slow")
     void shouldTellRequestsForRelatedFilesApart(String requests, String expected)
             throws IOException {
         // given

@@ -44,6 +44,7 @@ import org.jpmxcfs.transport.pki.Certificates;
 import org.jpmxcfs.transport.pki.Keys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -344,6 +345,7 @@ class EnrolmentTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAnswerAnyBytesWithARefusal() throws Exception {
         // given
         long seed = TestSeed.get();

@@ -19,6 +19,7 @@ import org.jpmxcfs.transport.corosync.conf.CorosyncConf;
 import org.jpmxcfs.transport.raft.node.MarkFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class EngineConversionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeTheTreeOfTheOthersIfItsJournalIsBehindTheCommonStart() throws Exception {
         conversion.carryOut(decision(Engine.NETTY, node.lastIndex() - 1), null);
 

@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.proxmox.check.ConfigCheck;
 import org.jpmxcfs.fuse.proxmox.check.ConfigFault;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,6 +104,7 @@ class DailyMailTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFoldTheRepeatsOfAScriptAndKeepWhatOthersDid() throws IOException {
         try (ClusterStory story = new ClusterStory(directory.resolve("observed"))) {
             story.at(Instant.now().minus(Duration.ofHours(3)))

@@ -27,6 +27,7 @@ import org.jpmxcfs.materializer.sqlite.ContentRemoval;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,6 +155,7 @@ class HistoryCacheTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotKeepManyContents() throws IOException {
         for (int i = 0; i < 20; i++) {
             node.write("large" + i, "x".repeat(1 << 20));

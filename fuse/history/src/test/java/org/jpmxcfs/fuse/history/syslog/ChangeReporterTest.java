@@ -59,6 +59,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportEachChangeOnceWhateverStops() throws IOException {
         start();
         try (LogServer server = LogServer.at(socket)) {
@@ -254,6 +255,7 @@ class ChangeReporterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveTheHistoryUnreadWhileOnlyHaWrites() throws IOException {
         node.makeDirectory("ha");
         start();

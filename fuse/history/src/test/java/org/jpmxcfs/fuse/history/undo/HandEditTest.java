@@ -19,6 +19,7 @@ import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ class HandEditTest {
                     ^                      | unused1: fast:vm-103-disk-2~
                     unused0.*\\n           | ''
                     """)
+    @Tag("slow")
     void shouldBringTheFileBackAsItWas(String pattern, String replacement) throws IOException {
         answer(STOPPED);
         String edited = ORIGINAL.replaceFirst(pattern, replacement.replace('~', '\n'));

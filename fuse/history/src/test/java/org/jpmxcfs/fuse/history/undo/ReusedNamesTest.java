@@ -11,6 +11,7 @@ import java.util.List;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class ReusedNamesTest {
                     mapping/usb.cfg | old | acl:1:/mapping/usb/old:ben@pve:PVEAdmin: | '' | usb-mapping old
                     domains.cfg | ldap: old | user:joe@old:1:0:::::: | '' | realm old
                     """)
+    @Tag("slow")
     void shouldNeverGiveRightsOnALaterObject(
             String file, String definition, String before, String after, String name)
             throws IOException {

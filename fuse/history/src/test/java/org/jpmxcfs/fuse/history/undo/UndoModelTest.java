@@ -29,6 +29,7 @@ import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * settings, pools, permissions and firewall rules, and each disk with its newest data. A cascade
  * gives the history without all of its changes. {@code -Dundo.histories=N} asks for more histories.
  */
+@Tag("slow")
 class UndoModelTest {
     private static final int HISTORIES = Integer.getInteger("undo.histories", 12);
     private static final int CHANGES = 30;

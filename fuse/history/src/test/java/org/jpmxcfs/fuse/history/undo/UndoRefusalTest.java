@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.log.model.Names;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class UndoRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldJudgeAllGuestsOfALargeChange() throws IOException {
         long start = bench.save(GUEST, "scsi0: " + DISK + ",size=1G\n");
         long large =
@@ -328,6 +330,7 @@ class UndoRefusalTest {
                 "ha/resources.cfg | vm: 103~\tstate started | ''",
                 "firewall/103.fw | [OPTIONS]~enable: 0 | [OPTIONS]~enable: 1"
             })
+    @Tag("slow")
     void shouldNotTakeTheNextGuestWithAnIdForTheOneThatWasMeant(
             String path, String before, String after) throws IOException {
         bench.save(OTHER, "name: other\n");
@@ -356,6 +359,7 @@ class UndoRefusalTest {
                     role:Own:VM.Audit: | acl:1:/:ben@pve:Own: | '' | role Own
                     pool:web:::: | acl:1:/pool/web:ben@pve:Administrator: | '' | pool web
                     """)
+    @Tag("slow")
     void shouldNotGiveOldRightsToWhatHasReusedAName(
             String object, String before, String after, String name) throws IOException {
         String with = USERS + object + "\n";
@@ -424,6 +428,7 @@ class UndoRefusalTest {
                     GUEST | cores: 1~~[PENDING]~cipassword: made-up | cores: 1 | vm 103 | cipassword
                     GUEST | cipassword: made-up~cores: 1~~[PENDING]~delete: cipassword | cores: 1 | vm 103 | cipassword
                     """)
+    @Tag("slow")
     void shouldNameASecretThatWentWithSomethingElse(
             String file, String before, String after, String owner, String setting)
             throws IOException {

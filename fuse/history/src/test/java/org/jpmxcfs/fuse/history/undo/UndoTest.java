@@ -25,6 +25,7 @@ import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.util.RefusedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -455,6 +456,7 @@ class UndoTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWriteNothingWhileProxmoxHoldsTheLockOfAFile() throws IOException {
         bench.save(STORAGES, "dir: data\n\tpath /old\n");
         long bad = bench.save(STORAGES, "dir: data\n\tpath /new\n");

@@ -37,6 +37,7 @@ import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.history.ProgressListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -545,6 +546,7 @@ class HistoryViewTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindSettingsAndValuesThatAreTooManyToLookUp() throws IOException {
         String many =
                 IntStream.rangeClosed(0, ChangeSearch.IDS_MAX)

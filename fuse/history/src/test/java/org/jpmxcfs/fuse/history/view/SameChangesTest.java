@@ -51,11 +51,13 @@ class SameChangesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGroupAlikeIfAnOlderChangeTouchedAFileLast() throws IOException {
         assertGroupedAlike(123161065516619L);
     }
 
     @Test
+    @Tag("slow")
     void shouldGroupAlikeIfAChangeHasPassedToAnotherProcess() throws IOException {
         assertGroupedAlike(123161065516625L);
     }
@@ -87,6 +89,7 @@ class SameChangesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameAChangeThatHasLeftTheWindow() throws IOException {
         try (ClusterStory story = new ClusterStory(dir)) {
             long saved = story.by(Author.UNKNOWN).save("user.cfg", "group:ops:::\n").lastIndex();

@@ -22,10 +22,12 @@ import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Long lists, large state transfers and huge files cost what changed in them. */
+@Tag("slow")
 class ViewCostTest {
     private static final String FIREWALL = "firewall/cluster.fw";
     private static final int MEMBERS = 5_000;

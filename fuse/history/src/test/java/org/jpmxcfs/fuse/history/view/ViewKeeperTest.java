@@ -27,6 +27,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,6 +99,7 @@ class ViewKeeperTest {
 
     /** A reader that sees no progress builds a view of its own. */
     @Test
+    @Tag("slow")
     void shouldReportProgressWhileARoundTakesLongerThanAnAnswer() throws IOException {
         keeper.close();
         keeper = newKeeper();
@@ -127,6 +129,7 @@ class ViewKeeperTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBuildTheViewAgainAfterItWasDeleted() throws IOException {
         FileTree.delete(story.data.view().getParent());
         story.later(VIM).edit(DB, "512", "1024");
@@ -220,6 +223,7 @@ class ViewKeeperTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldMissNothingIfTheFollowerGetsTooFarAhead() throws IOException {
         Tree shared = subscribe();
         String large = "#" + "x".repeat(1_000_000) + "\n";

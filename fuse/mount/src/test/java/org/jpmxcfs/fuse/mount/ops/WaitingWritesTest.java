@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes during a stall, in which the admitted ones have used up the limit. */
@@ -75,6 +76,7 @@ class WaitingWritesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseBeyondTheCountAndWhenTheMountStops() {
         List<CompletableFuture<Integer>> results = new ArrayList<>();
         for (int i = 0; i < WaitingWrites.COUNT_MAX; i++) {

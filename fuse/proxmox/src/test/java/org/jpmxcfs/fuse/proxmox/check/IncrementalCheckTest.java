@@ -108,6 +108,7 @@ class IncrementalCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepASnapshotAndItsSourceApart() throws IOException {
         TreeCheck follower = new TreeCheck(node::tree, "a");
         save(GUEST, "scsi0: gone:vm-100-disk-0\n");
@@ -124,6 +125,7 @@ class IncrementalCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCountTheFindingsOfAFileBeyondItsLimit() throws IOException {
         save(GUEST, "y\n".repeat(500_000) + "cores: 1\ncores: 2\n");
         String ids =

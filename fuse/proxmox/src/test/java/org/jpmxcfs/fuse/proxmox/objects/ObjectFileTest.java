@@ -25,6 +25,7 @@ import org.jpmxcfs.fuse.proxmox.settings.ValueForm;
 import org.jpmxcfs.log.TestSeed;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -196,6 +197,7 @@ class ObjectFileTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveAFileWithTooManyObjectsOrLinesAsLines() {
         String grants = "acl:1:/:" + numbered("u%d@pve,", 100) + ":" + numbered("R%d,", 100);
 
@@ -354,6 +356,7 @@ class ObjectFileTest {
 
     @ParameterizedTest
     @MethodSource("paths")
+    @Tag("slow")
     void shouldUndoRandomEditsByTheirDifferenceAndKeepAllOtherLines(String path) {
         Random random = TestSeed.random();
         ObjectFile sample = read(path);
@@ -376,6 +379,7 @@ class ObjectFileTest {
 
     /** A list of blocked addresses may fill most of the largest file. */
     @Test
+    @Tag("slow")
     void shouldEditAnIpSetWithTensOfThousandsOfMembers() {
         String members =
                 IntStream.range(0, 50_000)

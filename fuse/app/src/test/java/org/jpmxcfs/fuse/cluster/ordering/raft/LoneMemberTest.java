@@ -8,10 +8,12 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.cluster.membership.TestMembers;
 import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The start of a member whose cluster does not answer. */
+@Tag("slow")
 class LoneMemberTest {
     @TempDir private Path dir;
     private TestMembers members;

@@ -14,10 +14,12 @@ import org.jpmxcfs.fuse.cluster.membership.TestMembers.Running;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.testing.Until;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose state is wrong, and which cannot store that it gives it up. */
+@Tag("slow")
 class RejoinTest {
     private static final int CHANGES = 150; // nodes compare their states every 64 entries
 

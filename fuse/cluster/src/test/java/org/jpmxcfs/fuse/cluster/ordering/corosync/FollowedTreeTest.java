@@ -20,6 +20,7 @@ import org.jpmxcfs.transport.corosync.sync.MemoryTree;
 import org.jpmxcfs.transport.corosync.wire.FileChange;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ class FollowedTreeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBecomeWhatThatOfPmxcfsBecomesAndSayWhereAnOlderOneDiffers() {
         // given
         long seed = TestSeed.get();

@@ -14,12 +14,14 @@ import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.log.util.UserException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** How a pull merges the files of Proxmox, with the real git. */
+@Tag("slow")
 class PullBySettingTest {
     private static final String GUEST = "nodes/a/qemu-server/100.conf";
     private static final String MIGRATED = "nodes/b/qemu-server/100.conf";

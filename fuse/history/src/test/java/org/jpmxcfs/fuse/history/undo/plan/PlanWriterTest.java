@@ -20,6 +20,7 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectFile;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.views.GuestPath;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,7 @@ class PlanWriterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotCallItDoneIfTheSettingsAreNotAsPlanned() throws IOException {
         String trouble = write("cores: 4\n", "cores: 2\n", "cores: 4\n", 0).orElseThrow();
 
@@ -286,6 +288,7 @@ class PlanWriterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeBackTheSideEffectsOfARequestAndKeepOtherObjects() throws IOException {
         String job = "vzdump: j\n\tschedule %s\n\tpool p1\n";
         String other = "\nvzdump: k\n\tall 1\n";
