@@ -103,12 +103,6 @@ final class GuestAdvice {
             throw moveBack(present(object.file()), move.from(), move.to());
         } else if (event instanceof Event.DiskReassigned reassignment) {
             throw giveBack(reassignment);
-        } else if (verdict.remedy().contains(UndoTable.ON_NODE)) {
-            Guest guest = present(object.file());
-            requireSameLock(guest, event);
-            throw new RefusedException(
-                    verdict.text(),
-                    verdict.remedy().replace(UndoTable.ON_NODE, "on " + guest.path().node()));
         } else {
             throw verdict.refusal();
         }
@@ -353,15 +347,6 @@ final class GuestAdvice {
             throw without("the guest no longer has that volume");
         }
         return guest.settings.find(then.volume()).orElseThrow();
-    }
-
-    /** The lock of a later task must stay. */
-    private void requireSameLock(Guest guest, Event event) throws IOException {
-        Optional<String> lock = guest.settings.lock();
-        if (event instanceof Event.Bookkeeping
-                && (lock.isEmpty() || !hasLasted(guest, it -> it.lock().equals(lock)))) {
-            throw without("that lock is gone");
-        }
     }
 
     /** Whether all versions since the change pass a test, and no backup has replaced the guest. */

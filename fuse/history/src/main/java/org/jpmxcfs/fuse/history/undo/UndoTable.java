@@ -6,21 +6,19 @@ import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.undo.Verdict.Treatment;
-import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.proxmox.Disk;
 import org.jpmxcfs.fuse.proxmox.SecretSettings;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
-import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.fuse.proxmox.objects.SettingChange;
-import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
 import org.jpmxcfs.log.model.TreePaths;
 
 /**
- * For each kind of event: whether an undo reverses it, or why not and what to run instead.
+ * For each kind of event: whether an undo reverses it, or why not.
  *
- * <p>It looks at the event alone; {@link GuestAdvice} adds the commands that depend on the present
- * state. What it lets pass is merged with the present files by {@code undo.reversal}, which may
- * still refuse. A test compares {@code docs/reference/undo.md} with it.
+ * <p>It looks at the event alone, so it offers no command: {@link GuestAdvice} and {@link
+ * SingleUndo} add those that they have planned. What it lets pass is merged with the present files
+ * by {@code undo.reversal}, which may still refuse. A test compares {@code docs/reference/undo.md}
+ * with it.
  *
  * @param object the one that the events happened to
  * @param isNamed whether the user has named its file, and so takes the risk
@@ -29,9 +27,6 @@ import org.jpmxcfs.log.model.TreePaths;
 record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean isState)
         implements Event.Visitor<Verdict> {
     static final String OTHER_MEMBERS = "it changed the members of the cluster";
-
-    /** Marks a command for a guest; {@link GuestAdvice} replaces it by the guest's present node. */
-    static final String ON_NODE = "on its node";
 
     // --- any object ------------------------------------------------------------------------------
 
@@ -163,9 +158,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
 
     @Override
     public Verdict madeTemplate(Event.MadeTemplate event) {
-        return Verdict.refused(
-                object.key() + " has become a template, and its disks with it",
-                command("clone", "$(pvesh get /cluster/nextid) --full") + " makes a guest of it");
+        return Verdict.refused(object.key() + " has become a template, and its disks with it", "");
     }
 
     @Override
@@ -188,21 +181,13 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
         return new Verdict(
                 Treatment.LEFT,
                 "the cloud-init drive of %s was written from its settings".formatted(object.key()),
-                "undo the change of those, then run " + command("cloudinit update", ""));
+                "");
     }
 
     @Override
     public Verdict bookkeeping(Event.Bookkeeping event) {
         return new Verdict(
-                Treatment.LEFT,
-                "Proxmox has only updated its own notes on " + object.key(),
-                event.section()
-                                .setting(GuestSettings.LOCK)
-                                .flatMap(SettingChange::after)
-                                .isPresent()
-                        ? command("unlock", "") + " removes a lock"
-                        : "'jpmxcfs undo %s' lists its other changes"
-                                .formatted(object.key().name()));
+                Treatment.LEFT, "Proxmox has only updated its own notes on " + object.key(), "");
     }
 
     // --- disks of guests -------------------------------------------------------------------------
@@ -287,7 +272,7 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
     public Verdict sdnApplied(Event.SdnApplied event) {
         return unlessNamed(
                 "it applied SDN, and the network would not follow its record",
-                "undo the changes of zones, VNets and subnets, then apply again: 'pvesh set /cluster/sdn'");
+                "undo the changes of zones, VNets and subnets instead");
     }
 
     @Override
@@ -379,12 +364,5 @@ record UndoTable(ChangeHead head, ChangedObject object, boolean isNamed, boolean
 
     private String name(Disk disk) {
         return disk.setting() + " of " + object.key();
-    }
-
-    /** Such as {@code 'qm unlock 103' on its node}. */
-    private String command(String verb, String arguments) {
-        ObjectKey guest = object.key();
-        String tool = guest.kind() == ObjectKind.VM ? "qm" : "pct";
-        return "'" + String.join(" ", tool, verb, guest.name(), arguments).strip() + "' " + ON_NODE;
     }
 }

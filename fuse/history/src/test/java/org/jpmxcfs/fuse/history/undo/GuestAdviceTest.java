@@ -87,14 +87,17 @@ class GuestAdviceTest {
         assertNoCommand("is another guest now", locked);
     }
 
-    @Test
-    void shouldNotRemoveTheLockOfALaterTask() throws IOException {
-        long first = task("vzdump", BARE + "lock: backup\n");
-        task("vzdump", BARE);
-        long second = task("vzdump", BARE + "lock: backup\n");
+    @ParameterizedTest
+    @CsvSource({
+        "vzdump, lock: backup, its own notes on vm 103",
+        "qmtemplate, template: 1, and its disks with it",
+        "qm, unused0: nas:103/vm-103-disk-7.raw, destroys its data with that entry"
+    })
+    void shouldGiveTheReasonAloneIfNoCommandLeadsBack(String task, String line, String reason)
+            throws IOException {
+        String refusal = bench.refusal(task(task, BARE + line + "\n"));
 
-        assertNoCommand("that lock is gone", first);
-        assertContains("'qm unlock 103' on a removes", bench.refusal(second));
+        assertTrue(refusal.endsWith(reason), refusal);
     }
 
     @Test

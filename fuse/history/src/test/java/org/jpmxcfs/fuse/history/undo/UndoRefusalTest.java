@@ -136,7 +136,8 @@ class UndoRefusalTest {
         bench.save(path, "{\"version\":1}");
         long applied = bench.save(path, "{\"version\":2}");
 
-        assertContains("'pvesh set /cluster/sdn'", bench.refusal(applied));
+        assertContains("undo the changes of zones", bench.refusal(applied));
+        assertFalse(bench.refusal(applied).contains("'"), "it offers no command");
         assertFalse(bench.plan(undo -> undo.of(applied, new Subject.OfPath(path))).isEmpty());
     }
 
@@ -147,7 +148,7 @@ class UndoRefusalTest {
         assertContains(DISK + " stays unused", bench.refusal(listed));
         long locked = bench.save(GUEST, "cores: 2\nlock: backup\nunused0: " + DISK + "\n");
 
-        assertContains("'qm unlock 103'", bench.refusal(locked));
+        assertContains("its own notes on vm 103", bench.refusal(locked));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package org.jpmxcfs.fuse.history.undo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class UndoTableTest {
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| (?!event |-)([^|]+) \\| ([^|]+) \\| (.+) \\|$");
-    private static final Pattern COMMAND = Pattern.compile("`((?:qm|pvesh|pvecm|jpmxcfs) [^`]+)`");
+    private static final Pattern COMMAND = Pattern.compile("'(qm|pct|pve[a-z]+|jpmxcfs) ");
     private static final ObjectKey GUEST = new ObjectKey(ObjectKind.VM, "103");
     private static final Disk DISK = new Disk("scsi0", "nas:vm-103-disk-0", "nas:vm-103-disk-0");
     private static final SettingChange SETTING = setting("cores", "2");
@@ -100,7 +100,6 @@ class UndoTableTest {
     void shouldTreatEachEventAsTheManualSays() throws IOException {
         Map<String, Verdict> verdicts = verdicts();
         Map<String, String> treatments = new TreeMap<>();
-        Map<String, String> explanations = new TreeMap<>();
         String page = Files.readString(Path.of("../../docs/reference/undo.md"));
         ROW.matcher(page.substring(0, page.indexOf("## Later changes")))
                 .results()
@@ -108,7 +107,6 @@ class UndoTableTest {
                         row -> {
                             for (String event : row.group(1).split(", ", -1)) {
                                 treatments.put(event, row.group(2));
-                                explanations.put(event, row.group(3));
                             }
                         });
 
@@ -116,14 +114,7 @@ class UndoTableTest {
         verdicts.forEach(
                 (event, verdict) -> {
                     assertEquals(treatments.get(event), words(verdict.treatment().name()), event);
-                    COMMAND.matcher(explanations.get(event))
-                            .results()
-                            .forEach(
-                                    command ->
-                                            assertTrue(
-                                                    verdict.remedy()
-                                                            .contains("'" + command.group(1)),
-                                                    event + ": " + verdict));
+                    assertFalse(COMMAND.matcher(verdict.remedy()).find(), event + ": " + verdict);
                 });
     }
 

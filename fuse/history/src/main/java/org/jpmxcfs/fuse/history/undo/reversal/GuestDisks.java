@@ -324,14 +324,8 @@ final class GuestDisks {
                                 .formatted(key, disk.volume()));
             } else if (!disk.isAttached() && isNewUnused(disk)) {
                 notes.add(
-                        "%s: %s stays unused; '%s set %d --delete %s' on %s destroys it"
-                                .formatted(
-                                        key,
-                                        disk.volume(),
-                                        guest.type().command(),
-                                        guest.id(),
-                                        disk.setting(),
-                                        guest.node()));
+                        "%s: %s stays unused, because Proxmox destroys its data with that entry"
+                                .formatted(key, disk.volume()));
             }
         }
         for (Disk disk : Disk.in(before.all())) {

@@ -235,10 +235,7 @@ public final class GuestReversal {
     private ObjectFile edited(GuestSettings before, GuestSettings after, GuestSettings present)
             throws ConflictException, RefusedException {
         if (isTemplate(after) && !isTemplate(before) && !origins.isEdit(TEMPLATE)) {
-            throw new RefusedException(
-                    key + " has become a template, and its disks with it",
-                    "'%s clone %d $(pvesh get /cluster/nextid) --full' on %s makes a guest of it"
-                            .formatted(guest.type().command(), guest.id(), guest.node()));
+            throw new RefusedException(key + " has become a template, and its disks with it", "");
         }
         GuestDisks disks = new GuestDisks(guest, before, after, present, volumes, origins);
         GuestSettings result = new GuestSettings(key, present.file().spelledLike(before.file()));
