@@ -72,7 +72,7 @@ record VolumeHistory(
                 !head.isEdit(),
                 head.isEdit(),
                 hasReplacedData(),
-                created(later),
+                created(later, file.pathAfter().isEmpty() && target.api().isPresent()),
                 copies(later),
                 otherGuests(touched, draft),
                 formerGuests(),
@@ -145,8 +145,13 @@ record VolumeHistory(
                 .flatMap(setting -> Disk.of(setting.name(), side.apply(setting)).stream());
     }
 
-    /** The volumes that later changes created under this guest's id, and did not free again. */
-    private Set<String> created(List<Change> later) throws IOException {
+    /**
+     * The volumes that later changes created under this guest's id, and did not free again.
+     *
+     * @param withFreed also those that seem freed, if the storage will be asked: Proxmox destroys a
+     *     guest even if it cannot free its disks
+     */
+    private Set<String> created(List<Change> later, boolean withFreed) throws IOException {
         List<Change> allocating = later.stream().filter(it -> !it.head().isEdit()).toList();
         versions.load(allocating);
         Set<String> created = new HashSet<>();
@@ -154,7 +159,9 @@ record VolumeHistory(
             ChangedFile part = change.files().get(0);
             Set<String> before = volumesIn(versions.before(part));
             Set<String> after = volumesIn(versions.after(part));
-            before.stream().filter(volume -> !after.contains(volume)).forEach(created::remove);
+            before.stream()
+                    .filter(volume -> !withFreed && !after.contains(volume))
+                    .forEach(created::remove);
             after.stream().filter(volume -> !before.contains(volume)).forEach(created::add);
         }
         return created;

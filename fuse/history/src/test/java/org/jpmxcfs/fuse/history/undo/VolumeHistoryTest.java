@@ -135,6 +135,20 @@ class VolumeHistoryTest {
     }
 
     @Test
+    void shouldNotBringAGuestBackOntoADiskThatALaterDestructionHasLeft() throws IOException {
+        long first = bench.task("anna@pve", "qmdestroy 103", files -> files.delete(DB));
+        bench.save(DB, ATTACHED + "name: other\n");
+        bench.task("anna@pve", "qmdestroy 103", files -> files.delete(DB));
+
+        bench.answerByApi("[{\"volid\":\"" + DISK + "\"}]");
+        assertContains("has the data of a later guest", bench.refusal(first));
+
+        bench.answerByApi("[]");
+        bench.undo(first);
+        assertEquals(ATTACHED, bench.text(DB));
+    }
+
+    @Test
     void shouldRefuseAReassignmentThatIsPendingInItsTarget() throws IOException {
         String pending = BARE + "\n[PENDING]\nide0: drbd:pm-0a1b_104,size=1G\n";
         long move =
