@@ -26,6 +26,7 @@
 
   const METHODS = { create: "POST", set: "PUT", delete: "DELETE" };
   const UNFINISHED = "Older changes were not searched yet; Load Older continues.";
+  const UNSEARCHED = "Changes whose content is redacted or unreadable were not searched.";
   const DESTROYED = "destroyed"; // a choice of the filter by kind that is no kind
   const CHANGE_NAME = /\b([b-df-hj-np-tv-xz]{8})\b/;
   // As a refusal quotes it. One with quotes or other characters of the shell stays in the text.
@@ -995,7 +996,8 @@
         }
       }
       const unfinished = older && !rows.some((row) => row.number) ? [UNFINISHED] : [];
-      showTrouble([...(page.trouble ? [page.trouble] : []), ...unfinished]);
+      const unsearched = page.hasUnsearched ? [UNSEARCHED] : [];
+      showTrouble([...(page.trouble ? [page.trouble] : []), ...unfinished, ...unsearched]);
       notes = page.notes?.map(sentence) ?? notes;
       grid.down("#notes").setTooltip(notes.map(escaped).join("<br>"));
       grid.down("#notes").setHidden(!notes.length);

@@ -94,7 +94,8 @@
   const grant = { ...row, number: 9, changeName: "bcdfghjk", user: "another user", object: "permission / bob@pve" };
   Object.assign(grant, { kind: "permission", summary: "granted", settings: [{ name: HTML, after: "propagate" }] });
   const slow = { status: 503, message: "jpmxcfs on node1 does not answer within 2 s" };
-  await step("search, after a late answer", [slow, page(0, grant, creation)], () => grid.type("search", "bob"));
+  const found = { ...page(0, grant, creation), hasUnsearched: true };
+  await step("search, after a late answer", [slow, found], () => grid.type("search", "bob"));
   const rule = { ...grant, number: 12, changeName: "lmnpqrst", object: "firewall", kind: "firewall" };
   rule.settings = [{ name: "rules", before: "|IN DROP" }];
   grid.select(0);

@@ -187,6 +187,7 @@ public record HistoryTab(
         Set<ObjectKind> kinds =
                 query.guest() == 0 ? Set.of() : Set.of(ObjectKind.values()); // adds permissions
         long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
+        boolean hasUnsearched = query.isByContent() && hasUnsearched(view, subject);
         List<TabChanges.Row> rows = new ArrayList<>();
         int count = 0;
         OptionalLong below = bounds.start().below();
@@ -198,11 +199,11 @@ public record HistoryTab(
             for (int i = batch.size() - 1; i >= 0; i--) {
                 ChangeHead head = batch.get(i).head();
                 if (bounds.isHandedOver(head.number())) {
-                    return page(bounds, rows, OptionalLong.empty());
+                    return page(bounds, rows, OptionalLong.empty(), hasUnsearched);
                 }
                 boolean isFull = count >= query.limit() || rows.size() >= PAGE_ROWS_MAX;
                 if (isFull && bounds.mayEndAt(below.orElseThrow())) {
-                    return page(bounds, rows, below);
+                    return page(bounds, rows, below, hasUnsearched);
                 }
                 if (!bounds.isShownAlready(head)) {
                     count += rows.addAll(shown.of(batch.get(i))) ? 1 : 0;
@@ -210,18 +211,29 @@ public record HistoryTab(
                 below = OptionalLong.of(head.number());
             }
             if (batch.size() < BATCH_CHANGES) {
-                return page(bounds, rows, OptionalLong.empty());
+                return page(bounds, rows, OptionalLong.empty(), hasUnsearched);
             }
         } while (System.nanoTime() - deadlineNanos < 0 || !bounds.mayEndAt(below.orElseThrow()));
-        return page(bounds, rows, below);
+        return page(bounds, rows, below, hasUnsearched);
     }
 
-    private TabChanges page(PageBounds bounds, List<TabChanges.Row> rows, OptionalLong stop) {
+    /** The files, number and times of such changes may be hidden from the user. */
+    private static boolean hasUnsearched(HistoryView view, Subject subject) throws IOException {
+        ChangeQuery ever = ChangeQuery.of(subject, ChangeFilter.ALL);
+        return view.unsearched(ever.ofKinds(Set.of(ObjectKind.values()))).isPresent();
+    }
+
+    private TabChanges page(
+            PageBounds bounds,
+            List<TabChanges.Row> rows,
+            OptionalLong stop,
+            boolean hasUnsearched) {
         return new TabChanges(
                 node,
                 GapRows.addedTo(rows, bounds.gapsUntil(stop)),
                 bounds.next(stop).map(PageCursor::encoded).orElse(0L),
-                notes.get());
+                notes.get(),
+                hasUnsearched);
     }
 
     private static ChangeFilter filter(TabQuery query, OptionalLong below) {

@@ -9,8 +9,11 @@ import java.util.List;
  * @param changes the newest first
  * @param older the value of {@code before} for the next page; 0 at the end
  * @param notes sentences about the nodes whose changes have no user
+ * @param hasUnsearched whether the filters cannot look into some changes, because their content is
+ *     redacted or unreadable
  */
-public record TabChanges(String source, List<Row> changes, long older, List<String> notes) {
+public record TabChanges(
+        String source, List<Row> changes, long older, List<String> notes, boolean hasUnsearched) {
     /**
      * What a change did to one object.
      *

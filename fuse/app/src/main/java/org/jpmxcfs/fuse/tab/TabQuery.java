@@ -59,6 +59,11 @@ public record TabQuery(
         this(guest, node, user, setting, since, until, before, destroyed, limit, "", List.of());
     }
 
+    /** Whether it selects by what a change has written. */
+    boolean isByContent() {
+        return !search.isBlank() || !setting.isEmpty() || !kinds.isEmpty();
+    }
+
     boolean wantsKind(String label) {
         return kinds.isEmpty() || kinds.contains(label);
     }

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +52,19 @@ class ChangesAndBlameTest {
         assertEquals("alice@pve", first.at("/changes/0/author").asText());
         assertEquals(List.of("created: memory set to 4096"), second.findValuesAsText("what"));
         assertTrue(second.get("next").isNull());
+    }
+
+    @Test
+    void shouldSayThatRedactedChangesWereNotSearched() throws Exception {
+        assertFalse(client.json("/changes?search=nas").has("unsearched"));
+
+        write("storage.cfg", Names.ofBytes(RemovedContent.ofSize(80)));
+
+        assertEquals(
+                "not searched: 1 change of storage.cfg, whose content is redacted or unreadable",
+                client.json("/changes?search=nas").path("unsearched").asText());
+        assertFalse(client.json("/changes").has("unsearched"));
+        assertFalse(client.json("/changes?guest=db&setting=memory").has("unsearched"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.tab.TabChanges.Row;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.RemovedContent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +70,23 @@ class TabFilterTest {
                                         1)
                                 .size());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"interns, '', true", "'', permission, true", "'', '', false"})
+    void shouldSayThatRedactedChangesWereNotSearched(String search, String kind, boolean isSaid)
+            throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            TabUser user = TabStory.user("bob@pve", "/=Sys.Audit");
+            List<String> kinds = kind.isEmpty() ? List.of() : List.of(kind);
+            TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 50, search, kinds);
+            node.save("alice@pve", "user.cfg", "group:interns:::\n");
+            assertFalse(node.tab().changes(user, query).hasUnsearched());
+
+            node.save("alice@pve", "user.cfg", Names.ofBytes(RemovedContent.ofSize(80)));
+
+            assertEquals(isSaid, node.tab().changes(user, query).hasUnsearched());
         }
     }
 

@@ -75,6 +75,7 @@ record ViewEndpoints(ApiContext context) {
                 changes.add(json);
             }
         }
+        view.unsearched(query).ifPresent(sentence -> answer.put("unsearched", sentence));
         return left.isEmpty() ? answer.putNull("next") : answer.put("next", oldest);
     }
 

@@ -31,7 +31,7 @@ export function openChanges(place, signal) {
   const asked = async (route, before) => {
     const { path, guest, setting, by, until } = route;
     const page = await ask('changes', { path, guest, setting, by, until, before, limit: PAGE }, signal);
-    return page.changes.length || !page.next ? page : asked(route, page.next);
+    return page.changes.length || !page.next ? page : { ...await asked(route, page.next), unsearched: page.unsearched };
   };
   /** The newest changes, and below them the older ones that were asked for. */
   const renewed = async route => {
@@ -55,10 +55,10 @@ export function openChanges(place, signal) {
     try {
       const page = await renewed(route);
       const blame = route.guest && await ask('blame', { guest: route.guest, at: route.until }, signal);
-      takeIfCurrent({ ...(known.isExtended ? joined(page, known) : page), blame, refusal: '' });
+      takeIfCurrent({ ...(known.isExtended ? joined(page, known) : page), unsearched: page.unsearched, blame, refusal: '' });
     } catch (problem) {
       if (UNUSABLE.includes(problem.status)) {
-        takeIfCurrent({ changes: [], next: null, blame: undefined, refusal: problem.message });
+        takeIfCurrent({ changes: [], next: null, unsearched: undefined, blame: undefined, refusal: problem.message });
       } else {
         report(problem);
       }
@@ -100,7 +100,7 @@ export function openChanges(place, signal) {
 function joined(newer, older) {
   const shown = new Set(newer.changes.map(change => change.firstIndex));
   const rest = older.changes.filter(change => change.index < newer.next && !shown.has(change.firstIndex));
-  return { changes: [...newer.changes, ...rest], next: newer.next && older.next && Math.min(newer.next, older.next) };
+  return { unsearched: newer.unsearched, changes: [...newer.changes, ...rest], next: newer.next && older.next && Math.min(newer.next, older.next) };
 }
 
 /** A link may change the filters. The field in which somebody types is left alone. */
@@ -110,7 +110,7 @@ function showFilters(place, route) {
   }
 }
 
-function page({ route, changes, next, blame, refusal, lines }, on) {
+function page({ route, changes, next, unsearched, blame, refusal, lines }, on) {
   const field = (name, label, hint) => html`
     <label>${label} <input type="search" name=${name} placeholder=${hint} value=${route[name] ?? ''} @input=${on[name]}></label>`;
   return html`
@@ -124,6 +124,7 @@ function page({ route, changes, next, blame, refusal, lines }, on) {
           ${field('by', 'By', 'user, program')}
           <label>Until <input type="datetime-local" value=${route.until ? localTime(route.until) : ''} @change=${on.until}></label>
         </div>
+        ${unsearched ? html`<p class="quiet">${unsearched}</p>` : nothing}
         ${listed(changes, changeList, refusal || 'No such change is recorded.')}
         ${next ? html`<button class="more" @click=${on.more}>Older</button>` : nothing}
       </section>
