@@ -11,7 +11,27 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  unit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: ["12", "13"] # Java 17 and 21
+    container:
+      image: debian:${{ matrix.debian }}
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v5
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run unit
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: unit-reports-debian-${{ matrix.debian }}
+          path: target/unit/
+
+  system:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     strategy:
@@ -24,13 +44,48 @@ jobs:
       options: --privileged --volume /dev:/dev --volume /root/.cache
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run system
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: system-reports-debian-${{ matrix.debian }}
+          path: |
+            target/test.log
+            **/target/surefire-reports/
+            **/target/failsafe-reports/
+
+  benchmarks:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: ["12", "13"] # Java 17 and 21
+    container:
+      image: debian:${{ matrix.debian }}
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 2 # a pull request is a merge, whose first parent is its base
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: github.event_name != 'pull_request'
+        run: .ci/run benchmarks
+      - if: github.event_name == 'pull_request'
+        run: .ci/run benchmarks --against=HEAD^ --rounds=6
+      - if: ${{ !cancelled() }}
+        run: cat target/benchmarks/summary.md >>"$GITHUB_STEP_SUMMARY"
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: benchmarks-debian-${{ matrix.debian }}
+          path: target/benchmarks/
 
   release:
     if: startsWith(github.ref, 'refs/tags/')
-    needs: test
+    needs: [unit, system, benchmarks]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:
@@ -39,7 +94,7 @@ jobs:
       image: debian:12 # Java 17: what it builds runs on newer ones, too
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gh git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 30 # the changelog of the packages
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
