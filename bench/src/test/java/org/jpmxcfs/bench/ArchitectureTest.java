@@ -60,6 +60,7 @@ class ArchitectureTest {
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .withImportOption(place -> !place.contains("-tests.jar")) // of other modules
+                    .withImportOption(place -> !place.contains("/jmh_generated/"))
                     .importPackages("org.jpmxcfs");
 
     private static final String ROOT = "org.jpmxcfs.";
