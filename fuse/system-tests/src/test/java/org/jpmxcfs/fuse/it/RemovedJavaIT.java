@@ -31,7 +31,8 @@ class RemovedJavaIT {
             daemon.setEnvironment("JAVA_HOME", home.toString());
             daemon.startInForeground("--no-ipc");
             daemon.historyProcess();
-            // It warns until the view of the history has caught up.
+            // A view that takes long to open causes a warning, though not in the first moments.
+            daemon.run("history", daemon.mount().toString()).requireSuccess();
             Until.holds("healthy", () -> health(daemon).status() == 0);
             CommandRun before = health(daemon);
 
