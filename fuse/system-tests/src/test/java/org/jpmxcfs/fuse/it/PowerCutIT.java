@@ -88,7 +88,7 @@ class PowerCutIT {
             long startNanos = System.nanoTime();
             long windowMillis = loadAndCut();
             long cutMillis = millisSince(startNanos);
-            daemon.kill();
+            daemon.killForeground();
             disk.regainPower();
             long mountedMillis = millisSince(startNanos);
             boot(always ? "batch" : "always");
@@ -195,11 +195,23 @@ class PowerCutIT {
             thread.join(JOIN_MILLIS_MAX);
             assertTrue(!thread.isAlive(), "a client still waits for a disk that is dead");
         }
+        if (hasDiedInAStore()) {
+            return Math.max(WINDOW_MILLIS, 2 * waitMillis);
+        }
         clients.forEach(
                 client ->
                         assertTrue(
                                 READ_ONLY.contains(client.refusal()),
                                 () -> "refused with: " + client.refusal()));
         return Math.max(WINDOW_MILLIS, Math.max(2 * waitMillis, waitingAtTheCutMillis()));
+    }
+
+    /**
+     * Whether the file system was shut down in the middle of an append. Java turns the fault of a
+     * plain store into an error, but not that of the compare-and-swap which completes a record.
+     */
+    private boolean hasDiedInAStore() throws IOException {
+        String output = Files.readString(daemon.beside("foreground.out"));
+        return output.contains("SIGBUS") && output.contains("Unsafe_CompareAndSet");
     }
 }
