@@ -11,10 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.transport.Authors;
@@ -354,11 +351,6 @@ public final class Processes implements Authors, AutoCloseable {
         /** The beginning of the title, as much as the kernel keeps of it as the program's name. */
         static final String TITLE = "task UPID:";
 
-        private static final Pattern FORM =
-                Pattern.compile(
-                        "task UPID:[^:\\s]+:([0-9A-F]{8}):([0-9A-F]{8,9}):[0-9A-F]{8}"
-                                + ":([^:\\s/]+):([^:\\s/]*):([^:\\s/]+):");
-
         /**
          * The task that a title names; empty if it is that of another process.
          *
@@ -367,17 +359,11 @@ public final class Processes implements Authors, AutoCloseable {
          * @param startTicks when it started, as the kernel counts
          */
         static Optional<WorkerTask> of(String title, int pid, long startTicks, int parent) {
-            Matcher matcher = FORM.matcher(title.strip());
-            return matcher.matches()
-                            && Integer.parseUnsignedInt(matcher.group(1), 16) == pid
-                            && Long.parseLong(matcher.group(2), 16) == startTicks
-                            && matcher.group(5).length() <= Limits.API_TEXT_BYTES_MAX
-                    ? Optional.of(
-                            new WorkerTask(
-                                    matcher.group(5),
-                                    (matcher.group(3) + ' ' + matcher.group(4)).strip(),
-                                    parent))
-                    : Optional.empty();
+            String text = title.strip();
+            return Upid.atStartOf(text.substring(text.indexOf(' ') + 1))
+                    .filter(upid -> text.equals("task " + upid.text()))
+                    .filter(upid -> upid.pid() == pid && upid.startTicks() == startTicks)
+                    .map(upid -> new WorkerTask(upid.user(), upid.request(), parent));
         }
     }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.author.Upid;
+import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
@@ -31,18 +31,17 @@ final class LoggedUsers {
     private static final Set<String> CLONING = Set.of("qmclone", "vzclone");
     private static final Set<String> DESTROYING = Set.of("qmdestroy", "vzdestroy");
     private static final Set<String> MIGRATING = Set.of("qmigrate", "vzmigrate");
-    private static final Pattern TASK =
-            Pattern.compile(
-                    "(starting|end) task (UPID:[^:]*:([0-7][0-9A-F]{7}):[0-9A-F]+:[0-9A-F]+"
-                            + ":([^:]+):([^:]*):([^:]+):).*");
-    private static final Pattern EDIT = Pattern.compile("update VM ([0-9]+):.*", Pattern.DOTALL);
 
     private final List<PeerLog.Line> lines;
     private final long seconds;
 
-    private record Task(PeerLog.Line line, int pid, String type, String id, String user) {
+    private record Task(PeerLog.Line line, Upid upid) {
         Author author() {
-            return by(pid, line.message(), user, (type + ' ' + id).strip());
+            return by(upid.pid(), line.message(), upid.user(), upid.request());
+        }
+
+        boolean is(Set<String> types, String guest) {
+            return types.contains(upid.type()) && upid.id().equals(guest);
         }
     }
 
@@ -54,7 +53,7 @@ final class LoggedUsers {
 
     /** The task that a process was at that time. */
     Optional<Author> ofTask(int pid) {
-        return only(running(task -> task.pid == pid));
+        return only(running(task -> task.upid.pid() == pid));
     }
 
     /** The user for whom a process has just announced an edit of this guest. */
@@ -74,8 +73,9 @@ final class LoggedUsers {
                     && age >= 0
                     && age <= EDIT_SECONDS_MAX
                     && line.seconds() >= sinceSeconds) {
-                Matcher edit = EDIT.matcher(said.text());
-                if (edit.matches() && edit.group(1).equals(guest)) {
+                if (actionOf(line) instanceof LoggedAction.GuestRequest request
+                        && request.isEdit()
+                        && Long.toString(request.guest()).equals(guest)) {
                     found.add(by(pid, said, said.user(), said.text()));
                 }
             }
@@ -86,29 +86,28 @@ final class LoggedUsers {
     /** The task for which a process has reserved the id of a new guest, just before it began. */
     Optional<Author> ofCreation(int pid, String guest) {
         return only(
-                tasks("starting").stream()
+                tasks(LoggedAction.Task::isStart).stream()
                         .filter(task -> task.line.message().pid() == pid)
                         .filter(task -> task.line.seconds() >= seconds)
                         .filter(task -> task.line.seconds() <= seconds + EDIT_SECONDS_MAX)
                         .filter(
                                 task ->
-                                        CLONING.contains(task.type)
-                                                || (CREATING.contains(task.type)
-                                                        && task.id.equals(guest)))
+                                        CLONING.contains(task.upid.type())
+                                                || task.is(CREATING, guest))
                         .map(Task::author));
     }
 
     Optional<Author> ofDeletion(String guest) {
-        return only(running(task -> DESTROYING.contains(task.type) && task.id.equals(guest)));
+        return only(running(task -> task.is(DESTROYING, guest)));
     }
 
     Optional<Author> ofMove(String guest) {
-        return only(running(task -> MIGRATING.contains(task.type) && task.id.equals(guest)));
+        return only(running(task -> task.is(MIGRATING, guest)));
     }
 
     private Stream<Author> running(Predicate<Task> isWanted) {
-        List<Task> ended = tasks("end");
-        return tasks("starting").stream()
+        List<Task> ended = tasks(task -> !task.isStart());
+        return tasks(LoggedAction.Task::isStart).stream()
                 .filter(isWanted)
                 // Its parent logs it when it is running already.
                 .filter(task -> task.line.seconds() <= seconds + 1)
@@ -118,24 +117,24 @@ final class LoggedUsers {
     }
 
     private boolean isEndBefore(Task end, Task task) {
-        return end.pid == task.pid
+        return end.upid.pid() == task.upid.pid()
                 && end.line.seconds() >= task.line.seconds()
                 && end.line.seconds() < seconds;
     }
 
-    /** The tasks of the lines that begin with this word. */
-    private List<Task> tasks(String word) {
+    private List<Task> tasks(Predicate<LoggedAction.Task> isWanted) {
         List<Task> tasks = new ArrayList<>();
         for (PeerLog.Line line : lines) {
-            Matcher task = TASK.matcher(line.message().text());
-            if (task.matches()
-                    && task.group(1).equals(word)
-                    && task.group(6).length() <= Limits.API_TEXT_BYTES_MAX) {
-                int pid = Integer.parseInt(task.group(3), 16);
-                tasks.add(new Task(line, pid, task.group(4), task.group(5), task.group(6)));
+            if (actionOf(line) instanceof LoggedAction.Task task && isWanted.test(task)) {
+                tasks.add(new Task(line, task.upid()));
             }
         }
         return tasks;
+    }
+
+    /** Null if the line reports no action. */
+    private static LoggedAction actionOf(PeerLog.Line line) {
+        return LoggedAction.parse(line.message().user(), line.message().text()).orElse(null);
     }
 
     private static Author by(int pid, LogMessage said, String user, String request) {

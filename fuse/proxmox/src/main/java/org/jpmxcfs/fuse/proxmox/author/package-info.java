@@ -1,2 +1,5 @@
-/** The users of Proxmox's API behind changes, from pveproxy's log, and how authors are printed. */
+/**
+ * The users of Proxmox's API behind changes and actions, from its logs, and how authors are
+ * printed.
+ */
 package org.jpmxcfs.fuse.proxmox.author;
