@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.materializer.views.Bookkeeping;
 
 /**
  * The author of earlier entries, who was not known when they were written. Its entry is a line of
@@ -32,15 +33,13 @@ public record LateAuthor(
                             + "|"
                             + FORWARDER
                             + "): ");
-    private static final Pattern TEXT =
-            Pattern.compile(".*\\(entries ([0-9]{1,18}) to ([0-9]{1,18})\\)", Pattern.DOTALL);
 
     /** How the author became known. */
     public enum Source {
         /** pveproxy has logged the request of a worker. It names only that worker's entries. */
-        ACCESS_LOG("pveproxy"),
+        ACCESS_LOG(Bookkeeping.ACCESS_LOG_TAG),
         /** The origin has reported it. It names all entries of that node in the range. */
-        REPORT("jpmxcfs-author");
+        REPORT(Bookkeeping.REPORT_TAG);
 
         private final String tag;
 
@@ -97,7 +96,7 @@ public record LateAuthor(
 
     /** Edits the text of a line; of a late author's line, only the request in it. */
     public static String editText(String tag, String text, UnaryOperator<String> edit) {
-        Matcher range = TEXT.matcher(text);
+        Matcher range = Bookkeeping.AUTHOR_TEXT.matcher(text);
         if (Stream.of(Source.values()).noneMatch(source -> source.tag.equals(tag))
                 || !range.matches()) {
             return edit.apply(text);
@@ -129,7 +128,7 @@ public record LateAuthor(
                 || !line.user().equals(entry.by().apiUser())) {
             return Optional.empty();
         }
-        Matcher text = TEXT.matcher(line.text());
+        Matcher text = Bookkeeping.AUTHOR_TEXT.matcher(line.text());
         Matcher client = CLIENT.matcher(line.text());
         return Stream.of(Source.values())
                 .filter(source -> source.tag.equals(line.tag()) && text.matches())

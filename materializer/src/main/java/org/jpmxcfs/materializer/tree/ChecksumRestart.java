@@ -3,6 +3,7 @@ package org.jpmxcfs.materializer.tree;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.RemovedText;
+import org.jpmxcfs.materializer.views.Bookkeeping;
 
 /**
  * The line of the cluster log at which every node restarts {@link Tree#checksum}.
@@ -12,7 +13,7 @@ import org.jpmxcfs.log.model.RemovedText;
  */
 public final class ChecksumRestart {
     private static final int PRIORITY_INFO = 6;
-    private static final String TAG = "jpmxcfs-checksum";
+    private static final String TAG = Bookkeeping.CHECKSUM_TAG;
     private static final String TEXT =
             "restarting the checksum of the tree after removed content or masked text (<****>)";
 

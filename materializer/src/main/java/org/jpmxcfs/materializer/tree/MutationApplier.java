@@ -14,6 +14,7 @@ import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.log.util.Sha256;
 import org.jpmxcfs.materializer.tree.Nodes.Place;
+import org.jpmxcfs.materializer.views.Bookkeeping;
 
 /**
  * The rules: what each mutation does to the tree, or why it is refused. A refused mutation changes
@@ -69,7 +70,9 @@ final class MutationApplier {
     }
 
     private Outcome log(Mutation.LogMessage message) {
-        pending.logged(views.clusterLog().append(entry, message));
+        if (!Bookkeeping.includes(message.tag(), message.text())) {
+            pending.logged(views.clusterLog().append(entry, message));
+        }
         return Outcome.done();
     }
 

@@ -27,23 +27,21 @@ public final class ClusterLog {
         return lines.descendingMap().values().stream().limit(count).toList();
     }
 
+    /** As {@link #newest}, without the {@link Bookkeeping} that an older version has stored. */
+    public List<LogLine> newestForReaders(int count) {
+        return lines.descendingMap().values().stream()
+                .filter(line -> !line.isBookkeeping())
+                .limit(count)
+                .toList();
+    }
+
     /** Lines up to this number were dropped. */
     public long droppedThrough() {
         return Math.max(0, lastUid - LINES_MAX);
     }
 
     public LogLine append(Entry entry, Mutation.LogMessage message) {
-        LogLine line =
-                new LogLine(
-                        lastUid + 1,
-                        entry.index(),
-                        entry.timeSeconds(),
-                        message.priority(),
-                        message.pid(),
-                        message.node(),
-                        message.user(),
-                        message.tag(),
-                        message.text());
+        LogLine line = LogLine.of(lastUid + 1, entry, message);
         restore(line);
         return line;
     }

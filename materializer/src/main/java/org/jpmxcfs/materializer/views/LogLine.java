@@ -1,6 +1,8 @@
 package org.jpmxcfs.materializer.views;
 
 import java.util.List;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
 
 /**
  * A line of the cluster log, numbered from 1 on, with a process and the clock of its node, in
@@ -20,6 +22,36 @@ public record LogLine(
     /** The names of the priorities, 0 first. */
     public static final List<String> PRIORITIES =
             List.of("emerg", "alert", "crit", "err", "warning", "notice", "info", "debug");
+
+    /** The tag of a line that stands for lines which this node could not record. */
+    public static final String GAP_TAG = "jpmxcfs-gap";
+
+    /** The line of an entry. */
+    public static LogLine of(long uid, Entry entry, LogMessage message) {
+        return new LogLine(
+                uid,
+                entry.index(),
+                entry.timeSeconds(),
+                message.priority(),
+                message.pid(),
+                message.node(),
+                message.user(),
+                message.tag(),
+                message.text());
+    }
+
+    public LogMessage message() {
+        return new LogMessage(priority, pid, node, user, tag, text);
+    }
+
+    public boolean isGap() {
+        return tag.equals(GAP_TAG);
+    }
+
+    /** Whether readers must not get it. Older versions have stored and sent such lines. */
+    public boolean isBookkeeping() {
+        return Bookkeeping.includes(tag, text);
+    }
 
     public LogLine withText(String other) {
         return new LogLine(uid, index, timeSeconds, priority, pid, node, user, tag, other);

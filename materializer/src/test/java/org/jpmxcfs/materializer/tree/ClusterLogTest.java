@@ -64,6 +64,17 @@ class ClusterLogTest {
     }
 
     @Test
+    void shouldHideTheBookkeepingThatAnOlderVersionHasStored() {
+        LogLine real = new LogLine(1, 1, 0, 6, 1, "n1", "root", "pvedaemon", "text");
+        ClusterLog log = new ClusterLog();
+        log.restore(real);
+
+        log.restore(new LogLine(2, 2, 0, 6, 1, "n1", "bob", "pveproxy", "PUT / (entries 1 to 1)"));
+
+        assertEquals(List.of(real), log.newestForReaders(1));
+    }
+
+    @Test
     void shouldLoadItsLinesInAnyOrder() {
         log(3);
         List<LogLine> newestFirst = t.tree.clusterLog().newest(3);

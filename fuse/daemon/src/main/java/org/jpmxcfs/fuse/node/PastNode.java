@@ -34,7 +34,8 @@ public final class PastNode {
                     new VirtualFiles(
                             List.of(
                                     new GuestsFile(tree::guests),
-                                    new ClusterLogFile(count -> tree.clusterLog().newest(count)),
+                                    new ClusterLogFile(
+                                            count -> tree.clusterLog().newestForReaders(count)),
                                     new StatusFile(() -> status(config, tree)))),
                     config.nodeName());
         } catch (IOException e) {

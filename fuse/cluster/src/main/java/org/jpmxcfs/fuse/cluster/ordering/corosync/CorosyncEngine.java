@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.materializer.views.Bookkeeping;
 import org.jpmxcfs.transport.Durability;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
@@ -101,7 +102,9 @@ final class CorosyncEngine implements Sequencer {
     @Override
     public Outcome submit(Mutation mutation, Author by) {
         if (mutation instanceof Mutation.LogMessage message) {
-            status.log(message); // sent to all nodes, and kept in this node's journal
+            if (!Bookkeeping.includes(message.tag(), message.text())) {
+                status.log(message); // sent to all nodes, and kept in this node's journal
+            }
             return files.log(by, message);
         }
         if (isStopping) {
