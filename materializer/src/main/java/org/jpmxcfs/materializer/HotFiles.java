@@ -12,6 +12,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.Bookkeeping;
 
 /**
  * Distinguishes frequently rewritten files, such as the status of a service, from occasional edits.
@@ -23,7 +24,8 @@ import org.jpmxcfs.materializer.tree.Tree;
  * temporary file of Proxmox's tools is judged like the file that it replaces.
  *
  * <p>Locks and the status of HA services are <em>ephemeral</em>: their last half minute is of no
- * use after a crash, so they may wait longer than other rewrites.
+ * use after a crash, so they may wait longer than other rewrites. Neither they nor the lines of the
+ * cluster log count as <em>lasting</em> changes.
  */
 public final class HotFiles implements SyncRule {
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -73,6 +75,9 @@ public final class HotFiles implements SyncRule {
             if (entry.mutation() instanceof Mutation.Rename rename) {
                 changed(tree, rename.from());
                 changed(tree, rename.to());
+            } else if (entry.mutation() instanceof Mutation.LogMessage line
+                    && !Bookkeeping.includes(line.tag(), line.text())) {
+                urgentIndex = appliedIndex; // synced at once, but no work for the history
             } else {
                 changed(tree, entry.mutation().at());
             }

@@ -1,6 +1,8 @@
 package org.jpmxcfs.materializer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -148,6 +150,18 @@ class HotFilesTest {
         // then
         assertEquals(SyncDelay.WINDOW, delay(start + 2, start + 4, 6));
         assertEquals(SyncDelay.KERNEL, delay(start + 3, start + 4, 6));
+    }
+
+    @Test
+    void shouldCountALogLineAsLastingOnlyIfItNamesAnAuthor() {
+        run("0 a ?");
+        long before = lastIndex();
+
+        apply(".");
+        assertFalse(bench.materializer.hasLastingChangeAfter(before));
+
+        bench.apply(new Mutation.LogMessage(6, 1, "node", "bob", "pveproxy", "(entries 1 to 2)"));
+        assertTrue(bench.materializer.hasLastingChangeAfter(before));
     }
 
     private SyncDelay run(String script) {
