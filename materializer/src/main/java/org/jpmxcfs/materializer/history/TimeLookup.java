@@ -9,6 +9,7 @@ import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation;
 
 /**
  * Reads the entries that tell which one was the last at a time. Where their times are in order, it
@@ -146,9 +147,16 @@ final class TimeLookup {
                 last,
                 (entry, place) -> {
                     long segment = place == null ? 0 : place.segment();
-                    search.add(entry.index(), entry.origin(), entry.timeMillis(), segment);
+                    if (!isCopiedLine(entry)) {
+                        search.add(entry.index(), entry.origin(), entry.timeMillis(), segment);
+                    }
                     return true;
                 });
+    }
+
+    /** A line that was copied from the cluster's log keeps its time, which can be days ago. */
+    private static boolean isCopiedLine(Entry entry) {
+        return entry.mutation() instanceof Mutation.LogMessage && !entry.by().isKnown();
     }
 
     @FunctionalInterface

@@ -90,6 +90,26 @@ class TimeLookupTest {
         }
     }
 
+    @Test
+    void shouldNotTakeALineThatWasCopiedLateForAWrongClock() throws IOException {
+        // given a change before a stop, one after it, and a line that was logged in between
+        long hour = 3_600_000;
+        Mutation change = new Mutation.Delete(Location.of("none"));
+        journal.append(new Entry(1, 0, 0, 0, hour, change));
+        journal.endSegment();
+        journal.append(new Entry(2, 0, 0, 0, 9 * hour, change));
+        Mutation line = new Mutation.LogMessage(6, 1, "node2", "root@pam", "qm", "text");
+        journal.append(new Entry(3, 0, 0, 0, 2 * hour, line));
+        EntrySource entries = journal.snapshot(3);
+        HistoryIndex index = HistoryIndex.open(HistoryIndex.in(dir), journal.id(), entries, 0);
+
+        // when
+        long found = new TimeLookup(entries, index, 0).find(5 * hour, FUTURE, 3);
+
+        // then
+        assertEquals(1, found);
+    }
+
     private long anyTime() {
         return times.get(random.nextInt(times.size())) + random.nextInt(3) - 1;
     }
