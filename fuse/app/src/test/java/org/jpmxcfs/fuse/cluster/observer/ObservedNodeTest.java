@@ -52,7 +52,7 @@ class ObservedNodeTest {
     private static final int BEHIND_MAX = 50;
     private static final int WRITER = 3;
 
-    /** For tests that wait for the copy of the log, or for a comparison with the mount. */
+    /** For tests that wait for a comparison with the mount. */
     private static final LongSupplier FAST_CLOCK = () -> 10 * System.nanoTime();
 
     @TempDir private Path directory;
@@ -100,16 +100,17 @@ class ObservedNodeTest {
     @Test
     void shouldNotCopyALogLineAgainThatWasRedacted() throws Exception {
         // given
-        observer.close();
-        begin(FAST_CLOCK);
         String line =
                 "{\"uid\": 1, \"time\": 1800000000, \"pri\": 6, \"tag\": \"pvedaemon\", \"pid\": 5, \"node\": \"node3\", \"user\": \"alice@pve\", \"msg\": \"%s\"},\n";
         Path log = Files.writeString(mount.resolve(".clusterlog"), line.formatted("pw tiger"));
         Until.holds("copied", () -> logTexts().contains("pw tiger"));
         node.materializer.editLog(stored -> stored.withText("pw <***>"));
+        observer.close();
 
         // when
-        Files.writeString(log, line.formatted("pw lions and more") + line.formatted("pw tiger"));
+        String next = line.formatted("pw lions and more").replace("uid\": 1", "uid\": 2");
+        Files.writeString(log, next + line.formatted("pw tiger"));
+        begin();
 
         // then
         Until.holds("copied", () -> logTexts().contains("pw lions and more"));

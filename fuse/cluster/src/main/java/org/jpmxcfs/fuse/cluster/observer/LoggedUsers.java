@@ -11,7 +11,7 @@ import org.jpmxcfs.fuse.author.Upid;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Limits;
-import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * The users of changes according to the cluster log, which has the tasks of all nodes and their
@@ -32,12 +32,12 @@ final class LoggedUsers {
     private static final Set<String> DESTROYING = Set.of("qmdestroy", "vzdestroy");
     private static final Set<String> MIGRATING = Set.of("qmigrate", "vzmigrate");
 
-    private final List<PeerLog.Line> lines;
+    private final List<LogLine> lines;
     private final long seconds;
 
-    private record Task(PeerLog.Line line, Upid upid) {
+    private record Task(LogLine line, Upid upid) {
         Author author() {
-            return by(upid.pid(), line.message(), upid.user(), upid.request());
+            return by(upid.pid(), line, upid.user(), upid.request());
         }
 
         boolean is(Set<String> types, String guest) {
@@ -46,8 +46,8 @@ final class LoggedUsers {
     }
 
     /** For a change by a node, at a time of its clock in seconds since 1970. */
-    LoggedUsers(List<PeerLog.Line> log, String node, long seconds) {
-        this.lines = log.stream().filter(line -> line.message().node().equals(node)).toList();
+    LoggedUsers(List<LogLine> log, String node, long seconds) {
+        this.lines = log.stream().filter(line -> line.node().equals(node)).toList();
         this.seconds = seconds;
     }
 
@@ -61,22 +61,21 @@ final class LoggedUsers {
         // A worker that has logged something later has finished the earlier request.
         long sinceSeconds =
                 lines.stream()
-                        .filter(line -> line.message().pid() == pid && line.seconds() < seconds)
-                        .mapToLong(PeerLog.Line::seconds)
+                        .filter(line -> line.pid() == pid && line.timeSeconds() < seconds)
+                        .mapToLong(LogLine::timeSeconds)
                         .max()
                         .orElse(0);
         List<Author> found = new ArrayList<>();
-        for (PeerLog.Line line : lines) {
-            LogMessage said = line.message();
-            long age = seconds - line.seconds();
-            if (said.pid() == pid
+        for (LogLine line : lines) {
+            long age = seconds - line.timeSeconds();
+            if (line.pid() == pid
                     && age >= 0
                     && age <= EDIT_SECONDS_MAX
-                    && line.seconds() >= sinceSeconds) {
+                    && line.timeSeconds() >= sinceSeconds) {
                 if (actionOf(line) instanceof LoggedAction.GuestRequest request
                         && request.isEdit()
                         && Long.toString(request.guest()).equals(guest)) {
-                    found.add(by(pid, said, said.user(), said.text()));
+                    found.add(by(pid, line, line.user(), line.text()));
                 }
             }
         }
@@ -87,9 +86,9 @@ final class LoggedUsers {
     Optional<Author> ofCreation(int pid, String guest) {
         return only(
                 tasks(LoggedAction.Task::isStart).stream()
-                        .filter(task -> task.line.message().pid() == pid)
-                        .filter(task -> task.line.seconds() >= seconds)
-                        .filter(task -> task.line.seconds() <= seconds + EDIT_SECONDS_MAX)
+                        .filter(task -> task.line.pid() == pid)
+                        .filter(task -> task.line.timeSeconds() >= seconds)
+                        .filter(task -> task.line.timeSeconds() <= seconds + EDIT_SECONDS_MAX)
                         .filter(
                                 task ->
                                         CLONING.contains(task.upid.type())
@@ -110,21 +109,21 @@ final class LoggedUsers {
         return tasks(LoggedAction.Task::isStart).stream()
                 .filter(isWanted)
                 // Its parent logs it when it is running already.
-                .filter(task -> task.line.seconds() <= seconds + 1)
-                .filter(task -> task.line.seconds() >= seconds - TASK_SECONDS_MAX)
+                .filter(task -> task.line.timeSeconds() <= seconds + 1)
+                .filter(task -> task.line.timeSeconds() >= seconds - TASK_SECONDS_MAX)
                 .filter(task -> ended.stream().noneMatch(end -> isEndBefore(end, task)))
                 .map(Task::author);
     }
 
     private boolean isEndBefore(Task end, Task task) {
         return end.upid.pid() == task.upid.pid()
-                && end.line.seconds() >= task.line.seconds()
-                && end.line.seconds() < seconds;
+                && end.line.timeSeconds() >= task.line.timeSeconds()
+                && end.line.timeSeconds() < seconds;
     }
 
     private List<Task> tasks(Predicate<LoggedAction.Task> isWanted) {
         List<Task> tasks = new ArrayList<>();
-        for (PeerLog.Line line : lines) {
+        for (LogLine line : lines) {
             if (actionOf(line) instanceof LoggedAction.Task task && isWanted.test(task)) {
                 tasks.add(new Task(line, task.upid()));
             }
@@ -133,11 +132,11 @@ final class LoggedUsers {
     }
 
     /** Null if the line reports no action. */
-    private static LoggedAction actionOf(PeerLog.Line line) {
-        return LoggedAction.parse(line.message().user(), line.message().text()).orElse(null);
+    private static LoggedAction actionOf(LogLine line) {
+        return LoggedAction.parse(line.user(), line.text()).orElse(null);
     }
 
-    private static Author by(int pid, LogMessage said, String user, String request) {
+    private static Author by(int pid, LogLine said, String user, String request) {
         String tag = said.tag();
         String program = tag.substring(0, Math.min(tag.length(), Limits.PROGRAM_BYTES_MAX));
         Author process = new Author(ROOT, Author.NO_LOGIN, pid, program);

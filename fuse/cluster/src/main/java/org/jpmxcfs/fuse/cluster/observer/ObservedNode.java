@@ -8,14 +8,11 @@ import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import org.jpmxcfs.fuse.audit.RedactedEntries;
+import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
@@ -27,7 +24,6 @@ import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Author;
-import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
@@ -35,11 +31,12 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.Materializer;
 import org.jpmxcfs.materializer.history.LateAuthor;
-import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.ipc.qb.StatusClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,9 +53,6 @@ public final class ObservedNode implements Ordering, Sequencer {
     /** One change causes several notices. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Each time, pmxcfs writes the whole log into the answer. */
-    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Each attempt to catch up copies the database. */
@@ -74,7 +68,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final Path database;
     private final Materializer materializer;
     private final MountedChanges mounted;
-    private final PeerLog log;
+    private final LogCopier logCopier;
     private final RequestUsers requests;
     private final ChangeAuthors authors;
     private final ObservedTree observed;
@@ -85,7 +79,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     private final BackgroundTask task =
             new BackgroundTask("observer", RETRY_NANOS, this::look, this::report);
     private WatchService notices; // null before the start
-    private long logCopiedNanos;
+    private StatusClient logClient; // by the copier; null until it is needed
     private long lookedNanos; // at the mount
     private long checkedNanos;
     private volatile Optional<Lag> lag = Optional.empty();
@@ -129,14 +123,13 @@ public final class ObservedNode implements Ordering, Sequencer {
         this.nanoClock = nanoClock;
         this.lookedNanos = nanoClock.getAsLong();
         this.checkedNanos = lookedNanos;
-        this.logCopiedNanos = lookedNanos - LOG_NANOS;
         this.membership = MemberList.single(nodeName);
         this.data = data;
         this.database = database;
         this.materializer = materializer;
         this.mounted = new MountedChanges(mountPoint, materializer::tree);
         this.comparison = new ProgressCheck(mountPoint, materializer::tree);
-        this.log = new PeerLog(mountPoint);
+        PeerLog log = new PeerLog(mountPoint);
         this.requests =
                 new RequestUsers(
                         RequestUsers.ACCESS_LOG,
@@ -161,6 +154,9 @@ public final class ObservedNode implements Ordering, Sequencer {
                         exchange,
                         InstantSource.system(),
                         "no observer was running");
+        LogRecorder recorder =
+                new LogRecorder(data, materializer.tree().clusterLog(), node -> true, this::append);
+        this.logCopier = new LogCopier(log, this::dumpLog, recorder, nanoClock);
     }
 
     // --- following pmxcfs -----------------------------------------------------------------------
@@ -182,6 +178,7 @@ public final class ObservedNode implements Ordering, Sequencer {
         }
         task.start();
         requests.start();
+        logCopier.start();
     }
 
     /** Waits for a change of the database, and follows it. */
@@ -201,7 +198,6 @@ public final class ObservedNode implements Ordering, Sequencer {
         if (nanoClock.getAsLong() - lookedNanos >= LOOK_NANOS) {
             lookedNanos = nanoClock.getAsLong();
             authors.writers().followMount();
-            copyLog();
             checkProgress();
         }
         return PAUSE_NANOS;
@@ -232,24 +228,33 @@ public final class ObservedNode implements Ordering, Sequencer {
         follow();
     }
 
-    private void copyLog() throws IOException {
-        if (nanoClock.getAsLong() - logCopiedNanos < LOG_NANOS) {
-            return;
+    private byte[] dumpLog() throws IOException {
+        if (logClient == null) {
+            logClient = StatusClient.forLog(ReportStore.OfPmxcfs.SERVICE);
         }
-        logCopiedNanos = nanoClock.getAsLong();
-        List<PeerLog.Line> lines = log.read();
-        Set<PeerLog.Line> known =
-                materializer.tree().clusterLog().newest(ClusterLog.LINES_MAX).stream()
-                        .map(PeerLog.Line::of)
-                        .collect(Collectors.toSet());
-        for (PeerLog.Line line : lines) {
-            if (!known.contains(line) && known.stream().noneMatch(line::isRedactedAs)) {
-                // It may have been redacted before it is copied.
-                Entry copy = new Entry(0, 0, 0, 0, line.seconds() * 1000, line.message());
-                Mutation left = RedactedEntries.of(data).texts().from(copy).mutation();
-                observed.append(copy.timeMillis(), left, Author.UNKNOWN);
-            }
+        try (StatusClient.Connection pmxcfs = logClient.connect()) {
+            return pmxcfs.dumpLog();
         }
+    }
+
+    private boolean append(long timeSeconds, Mutation.LogMessage line) throws IOException {
+        return hasSpace() && observed.append(timeSeconds * 1000, line, Author.UNKNOWN).isDone();
+    }
+
+    /** Logs a line through pmxcfs, so that all nodes get it. It is recorded like any other. */
+    public void sendToPmxcfs(Mutation.LogMessage line) throws IOException {
+        try (StatusClient.Connection pmxcfs =
+                new StatusClient(ReportStore.OfPmxcfs.SERVICE).connect()) {
+            pmxcfs.log(line);
+        } catch (IOException e) {
+            throw new RefusedException(
+                    "pmxcfs has not confirmed the line: " + FailureText.of(e),
+                    "see 'systemctl status pve-cluster'");
+        }
+    }
+
+    private boolean hasSpace() {
+        return data.path().toFile().getUsableSpace() >= FREE_BYTES_MIN;
     }
 
     /**
@@ -265,8 +270,7 @@ public final class ObservedNode implements Ordering, Sequencer {
     }
 
     private void follow() throws IOException {
-        long free = data.path().toFile().getUsableSpace();
-        if (free < FREE_BYTES_MIN) {
+        if (!hasSpace()) {
             observed.miss("changed while the disk was full");
             throw new IOException(
                     "recording is paused: less than %d MB of the disk are free; free some space"
@@ -368,6 +372,7 @@ public final class ObservedNode implements Ordering, Sequencer {
                 notices.close(); // ends the wait of the task
             }
             task.close();
+            logCopier.close();
             exchange.close();
             authors.close();
             requests.close();

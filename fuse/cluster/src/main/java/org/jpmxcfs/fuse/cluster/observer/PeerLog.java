@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,9 +13,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.log.model.Limits;
-import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
-import org.jpmxcfs.log.model.RemovedText;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.materializer.views.LogLine;
 
@@ -23,94 +22,88 @@ import org.jpmxcfs.materializer.views.LogLine;
  * The file is computed and cannot be replaced, so it changes nothing that it is open for a moment.
  */
 final class PeerLog {
+    /** The mount shows this many lines. */
+    static final int SHOWN_MAX = 50;
+
     /** pmxcfs escapes quotes but not backslashes, so the file need not be valid JSON. */
     private static final Pattern LINE =
             Pattern.compile(
-                    "\\{\"uid\": [0-9]+, \"time\": ([0-9]{1,10}), \"pri\": ([0-7]), \"tag\": \"(.*?)\","
-                            + " \"pid\": ([0-9]{1,9}), \"node\": \"(.*?)\", \"user\": \"(.*?)\","
-                            + " \"msg\": \"(.*)\"\\},?",
+                    "\\{\"uid\": ([0-9]{1,10}), \"time\": ([0-9]{1,10}), \"pri\": ([0-7]),"
+                            + " \"tag\": \"(.*?)\", \"pid\": ([0-9]{1,9}), \"node\": \"(.*?)\","
+                            + " \"user\": \"(.*?)\", \"msg\": \"(.*)\"\\},?",
                     Pattern.DOTALL);
 
     /** It writes no character of ASCII in the second form. */
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\"|u(?!00[0-7])([0-9a-f]{4}))");
 
     private final Path file;
-    private final Set<Line> known = new LinkedHashSet<>(); // the oldest first
+    private final Set<LogLine> known = new LinkedHashSet<>(); // the oldest first
     private long readNanos = System.nanoTime();
+    private byte[] content = {}; // of the file, when it was last read
+    private List<LogLine> shown = List.of(); // its lines
 
     PeerLog(Path mountPoint) {
         file = mountPoint.resolve(".clusterlog");
     }
 
-    /** One line, and when it was logged, in seconds since 1970. */
-    record Line(long seconds, LogMessage message) {
-        static Line of(LogLine line) {
-            return new Line(
-                    line.timeSeconds(),
-                    new LogMessage(
-                            line.priority(),
-                            line.pid(),
-                            line.node(),
-                            line.user(),
-                            line.tag(),
-                            line.text()));
-        }
-
-        /**
-         * Whether a stored line is this one after a redaction; pmxcfs goes on showing all of it.
-         */
-        boolean isRedactedAs(Line stored) {
-            String left = stored.message.text();
-            return seconds == stored.seconds
-                    && message.pid() == stored.message.pid()
-                    && message.node().equals(stored.message.node())
-                    && left.equals(
-                            RemovedText.keeping(RemovedText.keptLength(left), message.text()))
-                    && RemovedText.isIn(left);
-        }
-    }
-
     /** The lines that were logged up to a time of {@link System#nanoTime}, the newest first. */
-    synchronized List<Line> asOf(long nanos) {
+    synchronized List<LogLine> asOf(long nanos) {
         if (readNanos - nanos <= 0) {
             read();
         }
-        List<Line> lines = new ArrayList<>(known);
+        List<LogLine> lines = new ArrayList<>(known);
         Collections.reverse(lines);
         return lines;
     }
 
     /** The lines that the mount shows now, the oldest first; none while pmxcfs is not running. */
-    synchronized List<Line> read() {
+    synchronized List<LogLine> read() {
         readNanos = System.nanoTime();
-        List<Line> lines = new ArrayList<>();
+        byte[] now;
         try {
-            String all = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-            all.lines()
-                    .map(LINE::matcher)
-                    .filter(Matcher::matches)
-                    .forEach(line -> lines.add(of(line)));
+            now = Files.readAllBytes(file);
         } catch (IOException notRunning) {
             return List.of();
         }
-        Collections.reverse(lines);
-        known.addAll(lines);
-        while (known.size() > ClusterLog.LINES_MAX) {
-            known.remove(known.iterator().next());
+        if (!Arrays.equals(now, content)) {
+            content = now;
+            shown = parse(now);
+            known.addAll(shown);
+            while (known.size() > ClusterLog.LINES_MAX) {
+                known.remove(known.iterator().next());
+            }
         }
-        return lines;
+        return shown;
     }
 
-    private static Line of(Matcher line) {
-        return new Line(
+    /** The lines of a dump in the form of {@code .clusterlog}, the oldest first. */
+    static List<LogLine> parse(byte[] dump) {
+        List<LogLine> lines = new ArrayList<>();
+        new String(dump, StandardCharsets.UTF_8)
+                .lines()
+                .map(LINE::matcher)
+                .filter(Matcher::matches)
+                .forEach(line -> lines.add(of(line)));
+        Collections.reverse(lines);
+        return List.copyOf(lines);
+    }
+
+    private static LogLine of(Matcher line) {
+        return new LogLine(
                 Long.parseLong(line.group(1)),
-                new LogMessage(
-                        Integer.parseInt(line.group(2)),
-                        Integer.parseInt(line.group(4)),
-                        cut(line.group(5), Limits.LOG_NAME_BYTES_MAX),
-                        cut(line.group(6), Limits.LOG_NAME_BYTES_MAX),
-                        cut(line.group(3), Limits.LOG_NAME_BYTES_MAX),
-                        cut(unescaped(line.group(7)), Limits.LOG_TEXT_BYTES_MAX)));
+                0,
+                Long.parseLong(line.group(2)),
+                Integer.parseInt(line.group(3)),
+                Integer.parseInt(line.group(5)),
+                name(line.group(6)),
+                name(line.group(7)),
+                name(line.group(4)),
+                cut(unescaped(line.group(8)), Limits.LOG_TEXT_BYTES_MAX));
+    }
+
+    /** Interned, since thousands of lines are kept and have few names. */
+    private static String name(String text) {
+        return cut(text, Limits.LOG_NAME_BYTES_MAX).intern();
     }
 
     private static String unescaped(String text) {

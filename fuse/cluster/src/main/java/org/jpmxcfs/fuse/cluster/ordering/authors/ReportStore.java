@@ -66,7 +66,8 @@ public interface ReportStore {
 
     /** The entries of the pmxcfs of this machine. No connection to it stays open. */
     final class OfPmxcfs implements ReportStore {
-        private static final String SERVICE = "pve2";
+        /** The name of pmxcfs's IPC service. */
+        public static final String SERVICE = "pve2";
 
         private StatusClient client; // null until it is needed: a single node loads no library
 

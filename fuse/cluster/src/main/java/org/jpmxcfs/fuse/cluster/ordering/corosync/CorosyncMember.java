@@ -2,6 +2,8 @@ package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -12,9 +14,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
+import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
@@ -25,6 +29,7 @@ import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Refusal;
+import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.materializer.Materializer;
@@ -36,15 +41,19 @@ import org.jpmxcfs.transport.corosync.conf.ConfiguredCluster;
 import org.jpmxcfs.transport.corosync.conf.NodeLoss;
 import org.jpmxcfs.transport.corosync.cpg.Corosync;
 import org.jpmxcfs.transport.corosync.cpg.CorosyncCallException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The parts of a node in a Corosync cluster: the engine, the distribution of corosync.conf, and the
  * exchange of status values.
  */
 public final class CorosyncMember extends ClusterOrdering {
+    private static final Logger LOG = LoggerFactory.getLogger(CorosyncMember.class);
     private static final long COPYING_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int TURN_COUNT = 8;
+    private static final long LOG_COPY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Materializer materializer;
     private final Optional<String> detachment;
@@ -57,6 +66,15 @@ public final class CorosyncMember extends ClusterOrdering {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("corosync-watch"));
     private final OwnEngineWatch ownEngine;
     private final AuthorExchange authors;
+    private final LogRecorder logRecorder;
+    private final BackgroundTask logCopy =
+            new BackgroundTask(
+                    "log-copy",
+                    LOG_COPY_NANOS,
+                    this::copyLog,
+                    (reason, failure) ->
+                            LOG.warn("the cluster log is not recorded, trying again: {}", reason));
+    private List<LogLine> copiedRing = List.of(); // by that task
 
     // A retry must write the same id: a change that has timed out may still be applied.
     private final String clusterIdSeed = UUID.randomUUID().toString();
@@ -93,6 +111,13 @@ public final class CorosyncMember extends ClusterOrdering {
                 new CorosyncEngine(corosync, Names.ofText(nodeName), journal, state, durability);
         this.authors =
                 new AuthorExchange(ledger, late -> engine.files.name(late, Names.ofText(nodeName)));
+        // The lines of this node enter its journal when they are logged, with their authors.
+        this.logRecorder =
+                new LogRecorder(
+                        data,
+                        materializer.tree().clusterLog(),
+                        Predicate.not(Names.ofText(nodeName)::equals),
+                        engine.files::copyLine);
         this.ownEngine = new OwnEngineWatch(engine, watch, state::isEngineChanging);
         this.hostConfig = hostConfig;
         this.configuration =
@@ -127,6 +152,19 @@ public final class CorosyncMember extends ClusterOrdering {
         engine.start(statusEntries);
         authors.start(new ReportStore.OfDaemon(statusEntries));
         watch.execute(ownEngine::look);
+        logCopy.start();
+    }
+
+    private long copyLog() throws IOException {
+        List<LogLine> ring = engine.status.log();
+        if (!ring.equals(copiedRing)) {
+            List<LogLine> oldestFirst = new ArrayList<>(ring);
+            Collections.reverse(oldestFirst);
+            if (logRecorder.record(oldestFirst)) {
+                copiedRing = ring;
+            }
+        }
+        return LOG_COPY_NANOS;
     }
 
     @Override
@@ -305,6 +343,7 @@ public final class CorosyncMember extends ClusterOrdering {
 
     @Override
     public void close() {
+        logCopy.close();
         authors.close();
         engine.close(); // early: while it applies entries, a listener uses the watch thread
         materializer.tree().listeners().remove(configuration);

@@ -162,6 +162,15 @@ class FileGroupDriver extends GroupDriver<FileGroup> {
         }
     }
 
+    /** Stores a line of another node; false if it must wait, for the reason of {@link #name}. */
+    synchronized boolean copyLine(long timeSeconds, Mutation.LogMessage line) {
+        if (isClosed || tree.isEngineChanging()) {
+            return false;
+        }
+        followed.copyLine(timeSeconds, line);
+        return true;
+    }
+
     synchronized boolean fillJournal(long lastIndex) {
         return isClosed || followed.fillJournal(lastIndex);
     }

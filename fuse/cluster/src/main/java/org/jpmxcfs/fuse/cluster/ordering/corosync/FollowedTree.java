@@ -150,6 +150,11 @@ final class FollowedTree {
         append(node, seconds(), by, line);
     }
 
+    /** Stores a line that another node has logged at a time of its clock. */
+    void copyLine(long timeSeconds, Mutation.LogMessage line) {
+        append(0, (int) timeSeconds, Author.UNKNOWN, line);
+    }
+
     /** Whether the journal accepts entries: adds one without effect. */
     boolean isWritable() {
         try {

@@ -53,7 +53,7 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
         return group.clockAheadSeconds(node);
     }
 
-    /** The lines of all nodes, the newest first. Their index is 0: no journal has all of them. */
+    /** The lines of all nodes, the newest first. Their index is 0. */
     synchronized List<LogLine> log() {
         if (converted != group.log()) {
             converted = group.log();
@@ -67,7 +67,7 @@ final class StatusGroupDriver extends GroupDriver<StatusGroup> {
                 Integer.toUnsignedLong(line.uid()),
                 0,
                 Integer.toUnsignedLong(line.seconds()),
-                line.priority(),
+                line.priority() & 7,
                 line.pid(),
                 line.node(),
                 WireLogLine.plain(line.user()),

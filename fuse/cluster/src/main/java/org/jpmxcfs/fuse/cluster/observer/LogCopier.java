@@ -1,0 +1,89 @@
+package org.jpmxcfs.fuse.cluster.observer;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
+import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.materializer.views.LogLine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls the cluster log of pmxcfs for a {@link LogRecorder}. It has its own thread, so that neither
+ * a backlog of changes nor a slow answer of pmxcfs delays the other.
+ *
+ * <p>The newest lines come from the mount, which costs little. The whole ring is read by IPC if
+ * they do not continue the recorded ones, and now and then, because a merge inserts older lines.
+ */
+final class LogCopier implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogCopier.class);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final PeerLog log;
+    private final Ring ring;
+    private final LogRecorder recorder;
+    private final LongSupplier nanoClock;
+    private final BackgroundTask task =
+            new BackgroundTask(
+                    "log-copy",
+                    POLL_NANOS,
+                    this::copy,
+                    (reason, failure) ->
+                            LOG.warn("the cluster log is not recorded, trying again: {}", reason));
+    private long ringReadNanos;
+    private String ringTrouble = ""; // as last logged
+
+    /** Dumps all lines that pmxcfs holds, in the form of {@code .clusterlog}. */
+    @FunctionalInterface
+    interface Ring {
+        byte[] dump() throws IOException;
+    }
+
+    LogCopier(PeerLog log, Ring ring, LogRecorder recorder, LongSupplier nanoClock) {
+        this.log = log;
+        this.ring = ring;
+        this.recorder = recorder;
+        this.nanoClock = nanoClock;
+        this.ringReadNanos = nanoClock.getAsLong();
+    }
+
+    void start() {
+        task.start();
+    }
+
+    /** Records the new lines, and returns the nanoseconds until the next poll. */
+    long copy() throws IOException {
+        List<LogLine> newest = log.read();
+        boolean isDue = nanoClock.getAsLong() - ringReadNanos >= RING_NANOS;
+        boolean isEnough =
+                newest.size() < PeerLog.SHOWN_MAX || (!isDue && recorder.isContinuedBy(newest));
+        recorder.record(isEnough ? newest : readRing(newest));
+        return POLL_NANOS;
+    }
+
+    /** Without IPC the newest lines must do, and the recorder marks what is missing. */
+    private List<LogLine> readRing(List<LogLine> newest) {
+        ringReadNanos = nanoClock.getAsLong();
+        try {
+            List<LogLine> all = PeerLog.parse(ring.dump());
+            ringTrouble = "";
+            return all.size() < newest.size() ? newest : all; // pmxcfs has just restarted
+        } catch (IOException e) {
+            String reason = FailureText.of(e);
+            if (!reason.equals(ringTrouble)) {
+                ringTrouble = reason;
+                LOG.warn("only the newest lines of the cluster log can be read: {}", reason);
+            }
+            return newest;
+        }
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

@@ -1,0 +1,225 @@
+package org.jpmxcfs.fuse.cluster.ordering;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
+import org.jpmxcfs.fuse.audit.TextRemoval;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.materializer.views.ClusterLog;
+import org.jpmxcfs.materializer.views.LogLine;
+
+/**
+ * Copies each line of the ring buffer that Corosync's members share into the journal, once.
+ *
+ * <p>A line is identified by its node, time, process and uid. There is no cursor, because a merge
+ * inserts older lines and clocks can go back. The journal has no uids, so lines from before this
+ * process are recognized by their content, in the tree's newest lines. No further state is stored,
+ * and a crash at any point repeats no line.
+ *
+ * <p>Each daemon numbers its lines from 1, so a jump in the uids of a node is a gap of known size.
+ * A ring without any recorded line is a possible gap. Both are recorded as lines. One thread.
+ */
+public final class LogRecorder {
+    /** More than a ring holds. A restarted daemon gets recorded lines back from other nodes. */
+    private static final int KNOWN_MAX = 4096;
+
+    private static final int PRIORITY_WARNING = 4;
+    private static final String POSSIBLE_GAP =
+            "lines may be missing here: the cluster log in memory no longer reaches back to the"
+                    + " last recorded line";
+
+    /** From here on, a stored text can differ from the ring: by a redaction, or by its escapes. */
+    private static final Pattern UNCERTAIN = Pattern.compile("<\\*{2,}>|\\\\|[^ -~]");
+
+    private final DataDirectory data;
+    private final Predicate<String> isCopied;
+    private final Sink sink;
+    private final Set<Id> known = new LinkedHashSet<>(); // the oldest first
+    private final Map<String, Long> lastUids = new HashMap<>(); // by node
+    private final Map<Id, List<String>> unmatched = new HashMap<>(); // stored before the start
+    private final long forgottenSeconds; // the tree has dropped lines up to this time; or -1
+    private final boolean hasEarlierLines;
+
+    /** Appends a line to the journal. */
+    @FunctionalInterface
+    public interface Sink {
+        /** Returns false if the journal takes no line now. */
+        boolean append(long timeSeconds, LogMessage line) throws IOException;
+    }
+
+    private record Id(String node, long timeSeconds, int pid, long uid) {
+        static Id of(LogLine line) {
+            return new Id(line.node(), line.timeSeconds(), line.pid(), line.uid());
+        }
+
+        static Id withoutUid(LogLine line) {
+            return new Id(line.node(), line.timeSeconds(), line.pid(), 0);
+        }
+    }
+
+    /**
+     * A line that is not recorded yet.
+     *
+     * @param missingCount the lines of its node that are missing before it; -1 if unknown
+     */
+    private record Fresh(LogLine line, long missingCount) {}
+
+    /**
+     * Continues after the stored lines.
+     *
+     * @param isCopied whether the lines of a node are wanted
+     */
+    public LogRecorder(
+            DataDirectory data, ClusterLog stored, Predicate<String> isCopied, Sink sink) {
+        this.data = data;
+        this.isCopied = isCopied;
+        this.sink = sink;
+        List<LogLine> lines = stored.newest(ClusterLog.LINES_MAX);
+        for (LogLine line : lines) {
+            if (isCopied.test(line.node())) {
+                unmatched
+                        .computeIfAbsent(Id.withoutUid(line), id -> new ArrayList<>(1))
+                        .add(line.text());
+            }
+        }
+        hasEarlierLines = !unmatched.isEmpty();
+        boolean hasDropped = stored.droppedThrough() > 0 && !lines.isEmpty();
+        forgottenSeconds = hasDropped ? lines.get(lines.size() - 1).timeSeconds() : -1;
+    }
+
+    /** Whether the newest lines of the ring, oldest first, follow the recorded ones directly. */
+    public boolean isContinuedBy(List<LogLine> newest) {
+        return !newest.isEmpty()
+                && known.contains(Id.of(newest.get(0)))
+                && freshLinesOf(newest).stream().allMatch(fresh -> fresh.missingCount <= 0);
+    }
+
+    /**
+     * Records what is new in the ring, oldest first.
+     *
+     * @return false if the sink has declined a line; the next call continues there
+     */
+    public boolean record(List<LogLine> ring) throws IOException {
+        recognizeStored(ring);
+        List<Fresh> fresh = freshLinesOf(ring);
+        if (!fresh.isEmpty() && !append(fresh, mayFollowGap(ring, fresh.get(0)))) {
+            return false;
+        }
+        ring.forEach(line -> lastUids.put(line.node(), line.uid()));
+        return true;
+    }
+
+    private boolean mayFollowGap(List<LogLine> ring, Fresh first) {
+        boolean isNumberedOn = first.missingCount >= 0 && first.line.uid() > 1;
+        return (hasEarlierLines || !known.isEmpty())
+                && !isNumberedOn
+                && ring.stream().map(Id::of).noneMatch(known::contains);
+    }
+
+    private boolean append(List<Fresh> lines, boolean mayFollowGap) throws IOException {
+        if (mayFollowGap && !appendGap(lines.get(0).line, POSSIBLE_GAP)) {
+            return false;
+        }
+        TextRemoval redactions = RedactedEntries.of(data).texts(); // the ring keeps all texts
+        for (Fresh fresh : lines) {
+            LogLine line = fresh.line;
+            if (fresh.missingCount > 0 && !appendGap(line, describeGap(fresh))) {
+                return false;
+            }
+            if (!line.isBookkeeping()
+                    && !sink.append(line.timeSeconds(), redactions.from(line).message())) {
+                return false;
+            }
+            remember(line);
+        }
+        return true;
+    }
+
+    private static String describeGap(Fresh next) {
+        return "missing here: %s of %s, which the cluster log in memory did not hold"
+                .formatted(Plural.of(next.missingCount, "line"), next.line.node());
+    }
+
+    private boolean appendGap(LogLine next, String text) throws IOException {
+        int pid = (int) ProcessHandle.current().pid();
+        return sink.append(
+                next.timeSeconds(),
+                new LogMessage(PRIORITY_WARNING, pid, next.node(), "root", LogLine.GAP_TAG, text));
+    }
+
+    private List<Fresh> freshLinesOf(List<LogLine> ring) {
+        Map<String, Long> previousUids = new HashMap<>(lastUids);
+        // Where the ring has a recorded line of a node, it may reach further back than before.
+        ring.stream()
+                .filter(line -> known.contains(Id.of(line)))
+                .forEach(line -> previousUids.remove(line.node()));
+        List<Fresh> fresh = new ArrayList<>();
+        for (LogLine line : ring) {
+            Long previous = previousUids.put(line.node(), line.uid());
+            if (isCopied.test(line.node()) && !known.contains(Id.of(line))) {
+                fresh.add(new Fresh(line, previous == null ? -1 : countBetween(previous, line)));
+            }
+        }
+        return fresh;
+    }
+
+    /** A uid that does not rise is that of a restarted daemon. */
+    private static long countBetween(long previousUid, LogLine line) {
+        return line.uid() - 1 - (line.uid() > previousUid ? previousUid : 0);
+    }
+
+    /** Remembers the lines of the ring that an earlier process has recorded. */
+    private void recognizeStored(List<LogLine> ring) {
+        int lastStored = 0;
+        for (int i = 0; i < ring.size(); i++) {
+            LogLine line = ring.get(i);
+            if (!isCopied.test(line.node()) || known.contains(Id.of(line))) {
+                lastStored = i;
+            } else if (takeMatch(line)) {
+                lastStored = i;
+                remember(line);
+            }
+        }
+        // A ring of short lines reaches further back than the tree does.
+        ring.subList(0, lastStored).stream()
+                .filter(line -> isCopied.test(line.node()))
+                .filter(line -> line.timeSeconds() <= forgottenSeconds)
+                .forEach(this::remember);
+    }
+
+    /** Each stored line stands for one line of the ring: equal lines in one second are distinct. */
+    private boolean takeMatch(LogLine line) {
+        List<String> texts = unmatched.getOrDefault(Id.withoutUid(line), List.of());
+        for (int i = texts.size() - 1; i >= 0; i--) { // the oldest first
+            if (isStoredForm(texts.get(i), line.text())) {
+                texts.remove(i);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isStoredForm(String stored, String text) {
+        Matcher uncertain = UNCERTAIN.matcher(stored);
+        return uncertain.find()
+                ? text.regionMatches(0, stored, 0, uncertain.start())
+                : text.equals(stored);
+    }
+
+    private void remember(LogLine line) {
+        known.add(Id.of(line));
+        if (known.size() > KNOWN_MAX) {
+            known.remove(known.iterator().next());
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package org.jpmxcfs.fuse.cluster.observer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.materializer.views.ClusterLog;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogCopierTest {
+    @TempDir private Path mount;
+    private final List<String> ring = new ArrayList<>(); // the newest first
+    private final List<String> recorded = new ArrayList<>();
+    private boolean hasIpc = true;
+    private int dumpCount;
+    private long nanos;
+    private LogCopier copier;
+
+    @BeforeEach
+    void copySixtyLines() throws IOException {
+        LogRecorder recorder =
+                new LogRecorder(
+                        new DataDirectory(mount),
+                        new ClusterLog(),
+                        node -> true,
+                        (seconds, line) -> recorded.add(line.text()));
+        copier = new LogCopier(new PeerLog(mount), this::dumpAll, recorder, () -> nanos);
+        logAndCopy(60);
+    }
+
+    private byte[] dumpAll() throws IOException {
+        if (!hasIpc) {
+            throw new IOException("no connection");
+        }
+        dumpCount++;
+        return dump(ring.size());
+    }
+
+    private byte[] dump(int count) {
+        return ring.stream()
+                .limit(count)
+                .collect(Collectors.joining(",\n", "{\n\"data\": [\n", "\n]\n}\n"))
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String line(String node, int uid, String text) {
+        return ("{\"uid\": %d, \"time\": 1800000000, \"pri\": 6, \"tag\": \"qm\", \"pid\": 5,"
+                        + " \"node\": \"%s\", \"user\": \"alice@pve\", \"msg\": \"%s\"}")
+                .formatted(uid, node, text);
+    }
+
+    private void logAndCopy(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            int uid = ring.size() + 1;
+            ring.add(0, line("node1", uid, "line " + uid));
+        }
+        Files.write(mount.resolve(".clusterlog"), dump(PeerLog.SHOWN_MAX));
+        copier.copy();
+    }
+
+    @Test
+    void aBurstIsReadFromTheWholeRing() throws IOException {
+        logAndCopy(200);
+
+        assertEquals(260, recorded.size());
+        assertEquals(List.of("line 60", "line 61"), recorded.subList(59, 61));
+    }
+
+    @Test
+    void aFewNewLinesNeedNoIpc() throws IOException {
+        logAndCopy(3);
+
+        assertEquals(63, recorded.size());
+        assertEquals(1, dumpCount);
+    }
+
+    @Test
+    void aBurstWithoutIpcLeavesAGap() throws IOException {
+        hasIpc = false;
+
+        logAndCopy(200);
+
+        assertEquals(
+                List.of(
+                        "line 60",
+                        "missing here: 150 lines of node1, which the cluster log in memory did not"
+                                + " hold",
+                        "line 211"),
+                recorded.subList(59, 62));
+    }
+
+    @Test
+    void aMergeBehindTheNewestLinesIsFoundLater() throws IOException {
+        ring.add(line("node2", 1, "logged during a cut"));
+        nanos += TimeUnit.MINUTES.toNanos(1);
+
+        logAndCopy(0);
+
+        assertEquals(List.of("line 60", "logged during a cut"), recorded.subList(59, 61));
+    }
+}
