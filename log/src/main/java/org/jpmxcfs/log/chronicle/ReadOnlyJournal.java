@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.jpmxcfs.log.EntryLookup;
+import org.jpmxcfs.log.EntryRange;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalException.Reason;
@@ -139,6 +141,23 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
         } catch (IOException e) {
             throw IoErrors.failed("cannot read " + newest.file(), e);
         }
+    }
+
+    /** The first entry of the oldest segment that may have been written to since a time. */
+    public long firstIndexSince(long timeMillis) {
+        return segments.firstIndexSince(timeMillis);
+    }
+
+    /** Splits the entries that it holds of a range by their segments, oldest first. */
+    public List<EntryRange> segmentsOf(long firstIndex, long lastIndex) {
+        List<EntryRange> ranges = new ArrayList<>();
+        long first = Math.max(firstIndex, segments.firstIndex());
+        while (first <= lastIndex) {
+            long last = Math.min(lastIndex, segments.endAfter(first) - 1);
+            ranges.add(new EntryRange(first, last));
+            first = last + 1;
+        }
+        return ranges;
     }
 
     /** The entries that exist at present. */

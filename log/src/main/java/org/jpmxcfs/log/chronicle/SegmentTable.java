@@ -123,6 +123,13 @@ final class SegmentTable {
         return next == live.size() ? Long.MAX_VALUE : live.get(next).start().firstIndex();
     }
 
+    /** As {@link #endOf} the segment that holds an entry. */
+    long endAfter(long index) {
+        int next =
+                BinarySearch.firstFrom(live.size(), i -> live.get(i).start().firstIndex() <= index);
+        return next == live.size() ? Long.MAX_VALUE : live.get(next).start().firstIndex();
+    }
+
     /**
      * Where a reader must continue that would read {@code index} next and knows the segments up to
      * {@code number}: newer segments may have truncated entries.

@@ -16,6 +16,7 @@ import org.jpmxcfs.log.model.Names;
  */
 public final class LogText {
     private static final int DELETE = 127;
+    private static final int ESCAPE_LENGTH = 6; // a backslash, u and four digits
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]"); // or DELETE
 
     private LogText() {}
@@ -28,6 +29,48 @@ public final class LogText {
     /** A user or tag, cut to {@link Limits#LOG_NAME_BYTES_MAX} characters. */
     public static String name(String bytes) {
         return printable(bytes, Limits.LOG_NAME_BYTES_MAX);
+    }
+
+    /**
+     * Replaces every {@code backslash-u-XXXX} by its character. pmxcfs does not escape backslashes
+     * in its JSON, and clients depend on that: they send a character outside ASCII in this form and
+     * expect the character back. Any other backslash is kept.
+     */
+    public static String decode(String text) {
+        int escape = text.indexOf("\\u");
+        if (escape < 0) {
+            return text;
+        }
+        StringBuilder decoded = new StringBuilder(text.length());
+        int from = 0;
+        while (escape >= 0) {
+            int code = code(text, escape);
+            decoded.append(text, from, escape);
+            if (code >= 0) {
+                decoded.append((char) code);
+                from = escape + ESCAPE_LENGTH;
+            } else {
+                decoded.append('\\');
+                from = escape + 1;
+            }
+            escape = text.indexOf("\\u", from);
+        }
+        return decoded.append(text, from, text.length()).toString();
+    }
+
+    private static int code(String text, int escape) {
+        if (escape + ESCAPE_LENGTH > text.length()) {
+            return -1;
+        }
+        int code = 0;
+        for (int i = escape + 2; i < escape + ESCAPE_LENGTH; i++) {
+            int digit = Character.digit(text.charAt(i), 16);
+            if (digit < 0) {
+                return -1;
+            }
+            code = code << 4 | digit;
+        }
+        return code;
     }
 
     private static String printable(String bytes, int charactersMax) {

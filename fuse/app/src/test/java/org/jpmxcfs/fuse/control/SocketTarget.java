@@ -37,6 +37,7 @@ public final class SocketTarget implements FuzzTarget {
                 new Request.Flush(),
                 new Request.UpdateView(),
                 new Request.Verify(),
+                new Request.AddLogLine(5, "maintenance", 1),
                 new Request.MoveLeader(),
                 new Request.Run(List.of("history", "100"), "/root", 80, true, "build"),
                 new TabRequests.ListChanges(

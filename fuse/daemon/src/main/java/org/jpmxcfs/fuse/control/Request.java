@@ -92,6 +92,15 @@ public interface Request<R extends Record> {
     @JsonTypeName("allow-login")
     record AllowLogin(String codeHash, int processId) implements Request<WebAddress> {}
 
+    /** Adds a line to the cluster log, as the user of a process. */
+    @JsonTypeName("add-log-line")
+    record AddLogLine(int priority, String text, int processId) implements Request<Done> {
+        @Override
+        public Duration answerWithin() {
+            return Duration.ofSeconds(30); // it is ordered like a change
+        }
+    }
+
     /** Where the web UI is served. */
     record WebAddress(String url) {}
 

@@ -31,18 +31,22 @@ import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.http.metrics.NodeMetrics;
 import org.jpmxcfs.fuse.machine.libc.Libc;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.fuse.status.ProgramVersion;
 import org.jpmxcfs.fuse.trial.TrialWatch;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Limits;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.DaemonThreads;
+import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.LogLine;
@@ -50,6 +54,7 @@ import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.NodeAddress;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
 import org.jpmxcfs.transport.ipc.LogOutbox;
+import org.jpmxcfs.transport.ipc.LogText;
 import org.jpmxcfs.transport.raft.node.RollbackDetector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,7 +139,10 @@ final class NodeEngine extends NodePart
         }
         // The message is ordered, so what is served after it is no older than what this node served
         // before it stopped. Without quorum only the old state is available.
-        Mutation.LogMessage message = logMessage(PRIORITY_INFO, "starting cluster log");
+        // Beside pmxcfs, that program's words would report a restart of it.
+        String text =
+                config.observed().isEmpty() ? "starting cluster log" : "starting the observer";
+        Mutation.LogMessage message = logMessage(PRIORITY_INFO, text);
         if (sequencer.submit(message, Processes.self()).refusal() == Refusal.NO_QUORUM) {
             offer(message);
         }
@@ -261,8 +269,32 @@ final class NodeEngine extends NodePart
     /** At most so many lines of the cluster log, the newest first. */
     List<LogLine> newestLogLines(int count) {
         return ordering.log()
-                .map(lines -> lines.stream().limit(count).map(storage.audit()::redacted).toList())
-                .orElseGet(() -> storage.tree().clusterLog().newest(count));
+                .map(lines -> lines.stream().filter(line -> !line.isBookkeeping()).limit(count))
+                .map(lines -> lines.map(storage.audit()::redacted).toList())
+                .orElseGet(() -> storage.tree().clusterLog().newestForReaders(count));
+    }
+
+    /** Adds a user's line to the cluster log of all nodes. */
+    void addLogLine(int priority, String text, Author by) throws IOException {
+        Mutation.LogMessage line =
+                new Mutation.LogMessage(
+                        priority,
+                        by.pid(),
+                        nodeName(),
+                        LogText.name(Names.ofText(new AuthorText().user(by))),
+                        "jpmxcfs",
+                        LogText.message(Names.ofText(text)));
+        if (ordering instanceof ObservedNode observer) {
+            observer.sendToPmxcfs(line);
+            return;
+        }
+        Outcome outcome = sequencer.submit(line, by);
+        if (!outcome.isDone()) {
+            throw new RefusedException(
+                    "the cluster log has not confirmed the line: "
+                            + readOnlyReason().orElse("the journal takes no entry"),
+                    "see 'jpmxcfs health'");
+        }
     }
 
     /**

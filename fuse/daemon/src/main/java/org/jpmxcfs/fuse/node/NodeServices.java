@@ -51,6 +51,7 @@ import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.log.util.RefusedException;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.ipc.IpcService;
 import org.jpmxcfs.transport.ipc.qb.QbConfig;
 import org.slf4j.Logger;
@@ -142,6 +143,7 @@ final class NodeServices extends NodePart {
         addCommonHandlers(handlers);
         history.addRelays(handlers, new HealthShortcut(config, this::health)::answer);
         handlers.answer(Request.AllowLogin.class, this::allowLogin);
+        handlers.carryOut(Request.AddLogLine.class, this::addLogLine);
         handlers.carryOut(Request.MountReadOnly.class, this::mountReadOnly);
         handlers.carryOut(Request.Verify.class, request -> engine.ordering().verify());
         handlers.carryOut(Request.MoveLeader.class, request -> engine.ordering().moveLeader());
@@ -183,7 +185,9 @@ final class NodeServices extends NodePart {
         link.answer(LinkRequests.Submit.class, this::submit);
         link.answer(
                 LinkRequests.ReadLog.class,
-                request -> new LinkRequests.LogLines(engine.newestLogLines(request.count())));
+                request ->
+                        new LinkRequests.LogLines(
+                                storage.tree().clusterLog().newestForReaders(request.count())));
         link.answer(
                 LinkRequests.ReadChangeTimes.class,
                 request -> engine.metrics().orElseThrow().changeTimes());
@@ -341,6 +345,14 @@ final class NodeServices extends NodePart {
     private Request.WebAddress allowLogin(Request.AllowLogin request) throws IOException {
         Author user = processes.of(ROOT, request.processId(), () -> "");
         return history.allowLogin(request.codeHash(), user);
+    }
+
+    private void addLogLine(Request.AddLogLine request) throws IOException {
+        if (request.priority() < 0 || request.priority() >= LogLine.PRIORITIES.size()) {
+            throw new RefusedException(request.priority() + " is no priority", "give 0 to 7");
+        }
+        Author user = processes.of(ROOT, request.processId(), () -> "");
+        engine.addLogLine(request.priority(), request.text(), user);
     }
 
     private void flush() throws RefusedException {

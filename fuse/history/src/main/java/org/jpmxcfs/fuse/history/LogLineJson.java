@@ -1,7 +1,9 @@
 package org.jpmxcfs.fuse.history;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.LateAuthor;
@@ -9,7 +11,7 @@ import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * Formats a line of the cluster log as a JSON object with the keys of {@code .clusterlog}, and
- * {@code timeMillis}.
+ * {@code timeMillis}. A task, login or request about a guest also has its fields in {@code action}.
  */
 public final class LogLineJson {
     private LogLineJson() {}
@@ -24,16 +26,30 @@ public final class LogLineJson {
     }
 
     public static ObjectNode of(LogLine line) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("uid", line.uid())
-                .put("time", line.timeSeconds())
-                .put("timeMillis", line.timeSeconds() * 1_000)
-                .put("pri", line.priority())
-                .put("tag", Names.toText(line.tag()))
-                .put("pid", line.pid())
-                .put("node", Names.toText(line.node()))
-                .put("user", Names.toText(line.user()))
-                .put("msg", Names.toText(line.text()));
+        ObjectNode json =
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("uid", line.uid())
+                        .put("time", line.timeSeconds())
+                        .put("timeMillis", line.timeSeconds() * 1_000)
+                        .put("pri", line.priority())
+                        .put("tag", Names.toText(line.tag()))
+                        .put("pid", line.pid())
+                        .put("node", Names.toText(line.node()))
+                        .put("user", Names.toText(line.user()))
+                        .put("msg", Names.toText(line.text()));
+        LoggedAction.parse(line.user(), line.text())
+                .ifPresent(action -> put(json.putObject("action"), action));
+        return json;
+    }
+
+    private static void put(ObjectNode fields, LoggedAction action) {
+        fields.put("type", Names.toText(action.type())).put("user", Names.toText(action.user()));
+        ArrayNode guests = fields.putArray("guests");
+        action.guests().forEach(guests::add);
+        if (action instanceof LoggedAction.Task task) {
+            fields.put("result", task.result().word())
+                    .put("upid", Names.toText(task.upid().text()));
+        }
     }
 }

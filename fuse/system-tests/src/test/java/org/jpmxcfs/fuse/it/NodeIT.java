@@ -70,10 +70,14 @@ class NodeIT {
             Files.writeString(daemon.mount("followed"), "content");
             Until.holds("the new entry is shown", () -> holds(entries, "followed"));
             daemon.umount();
+            daemon.deleteData("config.db*");
             daemon.start("--flush-delay=1h");
 
             // then
             Until.holds("the line of the second start is shown", () -> countOfLines(lines) == 2);
+            daemon.runOnData("log", "--add=new disk").requireSuccess();
+            Until.holds("the added line is shown", () -> holds(lines, "new disk"));
+            assertEquals(3, countOfLines(lines));
             Files.delete(daemon.mount("followed"));
             Until.holds("the entry after that is shown", () -> holds(entries, "delete"));
             assertTrue(tail.isAlive() && log.isAlive());

@@ -60,6 +60,29 @@ class ObserverIT {
     }
 
     @Test
+    void shouldRecordEachLogLineOnceAlsoOfABurstDuringItsStop() throws Exception {
+        // given
+        Process first = machine.observe();
+        machine.jpmxcfs("log", "--add=before the stop");
+        Until.holds("recorded", () -> machine.jpmxcfs("log").contains("before the stop"));
+        assertTrue(Files.readString(machine.served(".clusterlog")).contains("before the stop"));
+        machine.assertSameRowsAfterStopping(first);
+        Path script = Path.of("src/test/resources/manual/send-ipc.py").toAbsolutePath();
+        String burst = "for i in $(seq 80); do python3 $0 log alice@pve qm equal; done";
+
+        // when
+        machine.run("sh", "-c", burst, script.toString()).requireSuccess();
+        machine.observe();
+        machine.jpmxcfs("log", "--add=after the start");
+
+        // then
+        Until.holds("recorded", () -> machine.jpmxcfs("log").contains("after the start"));
+        assertEquals(80, machine.jpmxcfs("log", "--since=1h", "--by=alice").lines().count());
+        assertEquals(2, machine.jpmxcfs("log", "--by=jpmxcfs").lines().count());
+        assertEquals("", machine.jpmxcfs("log", "--by=jpmxcfs-gap"));
+    }
+
+    @Test
     void shouldHaveEachChangeOfSeveralProgramsAndNoWrongAuthor() throws Exception {
         // given
         Process observer = machine.observe();

@@ -1,13 +1,16 @@
 package org.jpmxcfs.fuse.cli.commands;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
@@ -17,44 +20,91 @@ import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
+import org.jpmxcfs.fuse.cli.text.ProgressLine;
 import org.jpmxcfs.fuse.cli.text.Terminal;
 import org.jpmxcfs.fuse.cli.text.TextTable;
+import org.jpmxcfs.fuse.control.Request;
+import org.jpmxcfs.fuse.data.DaemonCommands;
+import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.LogLineJson;
+import org.jpmxcfs.fuse.history.LogSearch;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
-import org.jpmxcfs.materializer.sqlite.StoredLog;
+import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.views.LogLine;
+import org.jpmxcfs.transport.ipc.LogText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "log",
-        description = "Print the newest lines of the cluster log, oldest first.",
+        description = {
+            "Print or search the cluster log, oldest line first.",
+            "It has the logins, tasks and edits of VMs of all nodes. A line with the tag "
+                    + LogLine.GAP_TAG
+                    + " stands for lines that this node could not record."
+        },
         footer = {
             "  jpmxcfs log -f -n 20",
-            "  jpmxcfs log --since='yesterday 9:00' --priority=warning"
+            "  jpmxcfs log --since='yesterday 9:00' --priority=warning",
+            "  jpmxcfs log 100 --since='30 days ago' --grep='stop|shutdown'",
+            "  jpmxcfs log --add='replacing a disk of node2'"
         })
 public final class LogCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(200);
     private static final int ERROR = 3;
     private static final int WARNING = 4;
+    private static final int NOTICE = 5;
+    private static final int DEFAULT_COUNT = 50;
+
+    /** JSON allows these unescaped, and a terminal would obey them. */
+    private static final Pattern HIGH_CONTROL = Pattern.compile("[\\x7f-\\x9f]");
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "GUEST",
+            description =
+                    "Only tasks and edits of the guest with this name, or of all guests that have had this id.")
+    private String guest;
 
     @Mixin private NodeDirOption dataDir;
     @Mixin private JsonOption json;
 
     @Option(
             names = "--since",
-            paramLabel = "INDEX|TIME",
-            description = "Only lines after this entry, or since this time, " + TimeText.EXAMPLES)
+            paramLabel = "CHANGE|TIME",
+            description =
+                    "Only lines after this change or entry, or since this time, "
+                            + TimeText.EXAMPLES)
     private Moment since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "CHANGE|TIME",
+            description = "Only lines up to this change or entry, or until this time.")
+    private Moment until;
+
+    @Option(names = "--node", paramLabel = "NODE", description = "Only lines of this node.")
+    private String node;
+
+    @Option(
+            names = "--by",
+            paramLabel = "USER|PROGRAM",
+            description = "Only lines of this user, including logins, or of this program.")
+    private String by;
 
     @Option(
             names = "--priority",
@@ -79,49 +129,148 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     @Option(
             names = {"-n", "--lines"},
             paramLabel = "N",
-            defaultValue = "50",
-            description = "How many lines to begin with (default: ${DEFAULT-VALUE}).")
-    private int count;
+            description =
+                    "Only the newest N lines (default: " + DEFAULT_COUNT + "; with --since, all).")
+    private Integer count;
+
+    @Option(
+            names = "--add",
+            paramLabel = "TEXT",
+            description =
+                    "Add this line to the log of all nodes, with --priority or as a notice. Needs root.")
+    private String added;
 
     private final Terminal terminal = Terminal.ofOutput();
     private final TextTable table = new TextTable(6);
+    private boolean hasPrinted;
 
     @Override
     public boolean onlyReads() {
-        return !follow && pattern == null; // a regular expression cannot be stopped
+        // A regular expression cannot be stopped.
+        return !follow && pattern == null && added == null;
     }
 
     @Override
     protected void run() throws IOException {
         DataDirectory data = dataDir.find();
+        if (added != null) {
+            add(data);
+            return;
+        }
+        if (follow && until != null) {
+            throw misuse("--follow has no end; leave it or --until out");
+        }
         Optional<String> behind = catchUp(data);
-        Path database = DataDirOption.requireDatabase(data).database();
+        if (!Files.notExists(data.database()) || !ReadOnlyJournal.isIn(data.journal())) {
+            DataDirOption.requireDatabase(data);
+        }
         behind.ifPresent(this::note);
-        if (since != null && since.asTime().isEmpty()) {
-            since =
-                    NodeHistory.read(data, reading(), history -> history.bound(Optional.of(since)))
-                            .orElseThrow();
-        }
-        List<LogLine> all = StoredLog.after(-1, database);
-        List<LogLine> wanted = all.stream().filter(this::isWanted).toList();
-        print(wanted.subList(Math.max(0, wanted.size() - Math.max(0, count)), wanted.size()));
-        if (wanted.isEmpty() && !follow && !json.isWanted()) {
-            boolean isAll = since == null && priority == null && pattern == null;
-            String searched = " of that kind among its last " + Plural.of(all.size(), "line");
-            note("the cluster log has no line" + (isAll || all.isEmpty() ? "" : searched));
-        }
-        long last = lastOf(all, 0);
+        boolean isFlushed = behind.isEmpty() && DataDirLock.mountPoint(data).isPresent();
+        LogFilter filter = new LogFilter(bound(data, since), bound(data, until), content(data));
+        Optional<LogLine> last = printStored(data, filter, isFlushed);
         while (follow && !out.checkError()) {
             LockSupport.parkNanos(LOOK_AGAIN_AFTER.toNanos());
-            catchUp(data);
-            List<LogLine> fresh = StoredLog.after(last, database);
-            print(fresh.stream().filter(this::isWanted).toList());
-            last = lastOf(fresh, last);
+            last = printAfter(last, data, filter);
         }
     }
 
-    private static long lastOf(List<LogLine> lines, long otherwise) {
-        return lines.isEmpty() ? otherwise : lines.get(lines.size() - 1).uid();
+    private void add(DataDirectory data) throws IOException {
+        requireAlone("--add", "--priority", "--data-dir");
+        if (added.isBlank()) {
+            throw misuse("--add needs a text");
+        }
+        Optional<Path> point = DataDirLock.mountPoint(data);
+        if (point.isEmpty()) {
+            throw new UserException(
+                    "no daemon uses %s, so no line can be added; start it with %s"
+                            .formatted(data.path(), DaemonCommands.of(data).start()));
+        }
+        int level = Objects.requireNonNullElse(priority, NOTICE);
+        int pid = (int) ProcessHandle.current().pid();
+        LiveMount.at(point.get()).ask(new Request.AddLogLine(level, added, pid));
+    }
+
+    /** Returns the line that was recorded last. */
+    private Optional<LogLine> printStored(DataDirectory data, LogFilter filter, boolean isFlushed)
+            throws IOException {
+        try (ProgressLine progress = reading();
+                LogSearch search = new LogSearch(data, filter, progress)) {
+            Predicate<List<LogLine>> printer =
+                    lines -> {
+                        progress.clear();
+                        return print(lines);
+                    };
+            if (since != null && count == null) {
+                search.forEach(isFlushed, printer);
+            } else {
+                int countMax = Objects.requireNonNullElse(count, DEFAULT_COUNT);
+                printer.test(search.newest(countMax, isFlushed));
+            }
+            progress.clear();
+            noteReach(search, filter);
+            noteOmissions(search);
+            return search.lastLine();
+        }
+    }
+
+    /** Prints what was recorded after a line, and returns the line that was recorded last. */
+    private Optional<LogLine> printAfter(
+            Optional<LogLine> last, DataDirectory data, LogFilter filter) {
+        catchUp(data);
+        if (Files.notExists(data.database())) {
+            return last; // the next start rebuilds it
+        }
+        long lastIndex = last.map(LogLine::index).orElse(0L);
+        try {
+            Optional<LogLine> now = printAll(data, filter.after(lastIndex));
+            if (now.isEmpty() || now.get().index() >= lastIndex) {
+                return now.or(() -> last);
+            }
+            // A newer line with a lower index is of another journal; an older one, of a database
+            // that is still catching up.
+            long lastSeconds = last.orElseThrow().timeSeconds();
+            if (now.get().timeSeconds() <= lastSeconds) {
+                return last;
+            }
+            Moment later = Moment.at(Instant.ofEpochSecond(lastSeconds + 1));
+            return printAll(data, filter.from(later));
+        } catch (IOException replacedMeanwhile) {
+            return last;
+        }
+    }
+
+    private Optional<LogLine> printAll(DataDirectory data, LogFilter filter) throws IOException {
+        try (LogSearch search = new LogSearch(data, filter, ProgressListener.NONE)) {
+            search.forEach(true, this::print);
+            noteOmissions(search);
+            return search.lastLine();
+        }
+    }
+
+    /** Says that nothing matches, or that the period begins before the log does. */
+    private void noteReach(LogSearch search, LogFilter filter) {
+        Optional<LogLine> first = search.firstLine();
+        String start = first.map(line -> Facts.time(timeOf(line))).orElse("");
+        boolean wantsLines = count == null || count > 0;
+        if (!hasPrinted && wantsLines && !follow && !json.isWanted()) {
+            String kind = search.lastLine().isEmpty() ? "" : " of that kind";
+            String reach = first.isEmpty() ? "" : "; on this node it begins at " + start;
+            note("the cluster log has no line" + kind + reach);
+        } else if (first.filter(filter::beginsBefore).isPresent()) {
+            note("the cluster log of this node begins at %s, later than --since".formatted(start));
+        }
+    }
+
+    private void noteOmissions(LogSearch search) {
+        if (search.hiddenGapCount() > 0) {
+            note(
+                    "the cluster log has %s in this period, so lines may be missing; see --by=%s"
+                            .formatted(Plural.of(search.hiddenGapCount(), "gap"), LogLine.GAP_TAG));
+        }
+        for (String failure : search.failures()) {
+            note("a part of the cluster log was not searched: " + failure);
+            exitStatus = 1;
+        }
     }
 
     /** Lets the daemon store the newest lines. Returns why it cannot. */
@@ -134,40 +283,77 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         }
     }
 
-    private boolean isWanted(LogLine line) {
-        return (priority == null || line.priority() <= priority)
-                && (since == null || isNewer(line))
-                && (pattern == null || pattern.matcher(Names.toText(line.text())).find());
+    /** The moment as an entry or a time. Only the history knows the IDs of changes. */
+    private Optional<Moment> bound(DataDirectory data, Moment moment) throws IOException {
+        if (moment == null || moment.asTime().isPresent()) {
+            return Optional.ofNullable(moment);
+        }
+        return NodeHistory.read(data, reading(), history -> history.bound(Optional.of(moment)));
     }
 
-    private boolean isNewer(LogLine line) {
-        return since.asTime()
-                .map(time -> line.timeSeconds() >= time.getEpochSecond())
-                .orElseGet(() -> line.index() > since.asIndex().getAsLong());
+    private Predicate<LogLine> content(DataDirectory data) throws IOException {
+        Predicate<LogLine> wanted =
+                line ->
+                        (priority == null || line.priority() <= priority)
+                                && (node == null || Names.toText(line.node()).equals(node))
+                                && (pattern == null || pattern.matcher(textOf(line.text())).find());
+        wanted = by == null ? wanted : wanted.and(LogFilter.by(by));
+        return guest == null ? wanted : wanted.and(ofGuest(data));
     }
 
-    private void print(List<LogLine> lines) {
+    private Predicate<LogLine> ofGuest(DataDirectory data) throws IOException {
+        OptionalLong id = GuestFinder.idOf(guest);
+        if (id.isPresent()) {
+            return LogFilter.ofGuestId(id.getAsLong());
+        }
+        return NodeHistory.read(data, reading(), history -> ofNamedGuest(history.view().guests()));
+    }
+
+    private Predicate<LogLine> ofNamedGuest(GuestFinder guests) throws IOException {
+        Optional<GuestLife> named = guests.find(guest, OptionalLong.empty());
+        if (named.isEmpty()) {
+            throw new UserException(
+                    "the history has no guest named %s; give its id, or search texts with --grep"
+                            .formatted(Printable.line(guest)));
+        }
+        return LogFilter.ofGuest(named.get(), guests.withId(named.get().path().id()));
+    }
+
+    /** Returns whether the output still has a reader. */
+    private boolean print(List<LogLine> lines) {
+        hasPrinted |= !lines.isEmpty();
         if (json.isWanted()) {
             lines.forEach(line -> out.println(json(line)));
         } else {
             lines.forEach(line -> table.add(cells(line)));
             table.print(out);
         }
+        return !out.checkError();
     }
 
-    private static ObjectNode json(LogLine line) {
-        return LogLineJson.of(line)
-                .put("time", Facts.jsonTime(Instant.ofEpochSecond(line.timeSeconds())));
+    private static String json(LogLine line) {
+        String json = LogLineJson.of(line).put("time", Facts.jsonTime(timeOf(line))).toString();
+        return HIGH_CONTROL
+                .matcher(json)
+                .replaceAll(control -> "\\\\u%04x".formatted((int) control.group().charAt(0)));
     }
 
     private List<String> cells(LogLine line) {
         return List.of(
-                Facts.time(Instant.ofEpochSecond(line.timeSeconds())),
+                Facts.time(timeOf(line)),
                 urgency(line.priority() & 7),
                 Printable.name(line.node()),
                 Printable.name(line.tag()) + "[" + line.pid() + "]",
-                Printable.name(line.user()),
-                Printable.name(line.text()));
+                Printable.line(textOf(line.user())),
+                Printable.line(textOf(line.text())));
+    }
+
+    private static Instant timeOf(LogLine line) {
+        return Instant.ofEpochSecond(line.timeSeconds());
+    }
+
+    private static String textOf(String stored) {
+        return LogText.decode(Names.toText(stored));
     }
 
     private String urgency(int priority) {

@@ -37,6 +37,14 @@ public final class GuestFinder {
         return ID.matcher(word).matches() || word.matches("(?!.*\\.cfg$)[A-Za-z0-9][\\w.-]*");
     }
 
+    /** The id that an argument gives, as {@code 100} and {@code vm:100} do; empty for a name. */
+    public static OptionalLong idOf(String word) {
+        Matcher id = ID.matcher(word);
+        return id.matches()
+                ? OptionalLong.of(Long.parseLong(id.group(id.group(1) == null ? 2 : 1)))
+                : OptionalLong.empty();
+    }
+
     /**
      * What an argument of a command stands for: its path if the history has that, else a guest,
      * else the path after all.
@@ -72,11 +80,8 @@ public final class GuestFinder {
      * @throws UserException if several guests have the name now
      */
     public Optional<GuestLife> find(String idOrName, OptionalLong index) throws IOException {
-        Matcher id = ID.matcher(idOrName);
-        List<GuestLife> all =
-                id.matches()
-                        ? withId(Long.parseLong(id.group(id.group(1) == null ? 2 : 1)))
-                        : everNamed(idOrName);
+        OptionalLong id = idOf(idOrName);
+        List<GuestLife> all = id.isPresent() ? withId(id.getAsLong()) : everNamed(idOrName);
         long moment = index.orElse(OPEN - 1);
         List<GuestLife> existing = all.stream().filter(guest -> guest.existsAt(moment)).toList();
         List<GuestLife> named =

@@ -71,10 +71,15 @@ public final class AuthorText {
         boolean isLocal = !by.isHa() && !isForApi(by);
         return name.equals(user(by))
                 || (isLocal && name.equals(Integer.toUnsignedString(by.person())))
-                || name.equals(apiUser)
-                || apiUser.startsWith(name + '!')
-                || apiUser.startsWith(name + '@')
+                || isUserNamed(apiUser, name)
                 || name.equals(Names.toText(by.program()));
+    }
+
+    /** Whether a name is that of a user or token of Proxmox, with or without realm and token. */
+    public static boolean isUserNamed(String apiUser, String name) {
+        return name.equals(apiUser)
+                || apiUser.startsWith(name + '!')
+                || apiUser.startsWith(name + '@');
     }
 
     /**

@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.jpmxcfs.fuse.it.ConstantReaders;
+import org.jpmxcfs.fuse.it.Daemon;
 import org.jpmxcfs.fuse.it.InProcess;
 import org.jpmxcfs.fuse.it.cluster.Recorder;
 import org.jpmxcfs.fuse.it.cluster.Recording;
@@ -91,6 +93,27 @@ class CorosyncClusterIT {
             }
         }
         requireVerified(2);
+    }
+
+    @Test
+    void shouldRecordTheLogLinesOfOtherNodesOnceAlsoAcrossARestart() throws Exception {
+        // given
+        Daemon writer = cluster.node(2).daemon();
+        Daemon reader = cluster.node(1).daemon();
+        Supplier<String> notes =
+                () -> reader.runOnData("log", "--node=node2", "--by=jpmxcfs").out();
+        writer.runOnData("log", "--add=before the stop").requireSuccess();
+        Until.holds("recorded", () -> notes.get().contains("before the stop"));
+
+        // when
+        cluster.node(1).stop();
+        writer.runOnData("log", "--add=during the stop").requireSuccess();
+        cluster.node(1).start();
+
+        // then
+        Until.holds("recorded", () -> notes.get().contains("during the stop"));
+        assertEquals(2, notes.get().lines().count(), notes);
+        cluster.awaitEqual();
     }
 
     @Test

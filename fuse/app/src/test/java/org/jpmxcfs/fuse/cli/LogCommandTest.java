@@ -1,0 +1,222 @@
+package org.jpmxcfs.fuse.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.history.LateAuthor;
+import org.jpmxcfs.materializer.views.ClusterLog;
+import org.jpmxcfs.materializer.views.LogLine;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogCommandTest {
+    private static final int ERROR = 3;
+    private static final int INFO = 6;
+    private static final String STOP = "UPID:b:00000007:00000001:00000001:qmstop:100:bob@pve!ci:";
+
+    @TempDir private Path directory;
+    private StoredNode node;
+    private Instant time = Instant.now().minus(10, ChronoUnit.MINUTES);
+
+    @BeforeEach
+    void open() throws IOException {
+        node = StoredNode.open(directory);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    private void append(long requestId, LogMessage line) throws IOException {
+        Entry entry = new Entry(node.lastIndex() + 1, 0, 1, requestId, time.toEpochMilli(), line);
+        node.journal.append(entry);
+        node.materializer.apply(entry);
+    }
+
+    private void log(int priority, String nodeName, String user, String text) throws IOException {
+        append(0, new LogMessage(priority, 5, nodeName, user, "pvedaemon", Names.ofText(text)));
+    }
+
+    private void log(String text) throws IOException {
+        log(INFO, "a", "root@pam", text);
+    }
+
+    private void logLogins(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            log("successful auth for user 'monitor@pve'");
+        }
+    }
+
+    private CommandRun run(String... words) {
+        return CommandRun.of(
+                Stream.concat(Stream.of("log", "--data-dir=" + directory), Stream.of(words))
+                        .toArray(String[]::new));
+    }
+
+    private List<String> texts(String... words) {
+        CommandRun run = run(words);
+        assertEquals(0, run.status(), run::toString);
+        return run.out().lines().map(line -> line.split(" {2,}", 6)[5]).toList();
+    }
+
+    @Test
+    void sinceLiftsTheDefaultOfFiftyLines() throws IOException {
+        logLogins(203);
+
+        assertEquals(50, texts().size());
+        assertEquals(203, texts("--since=1h").size());
+        assertEquals(7, texts("--since=1h", "-n", "7").size());
+    }
+
+    @Test
+    @Tag("slow")
+    void aSearchCoversTheJournalBeforeAndAfterTheLinesOfTheDatabase() throws IOException {
+        log(ERROR, "a", "root@pam", "first");
+        node.journal.endSegment();
+        log(ERROR, "a", "root@pam", "second");
+        logLogins(ClusterLog.LINES_MAX + 300);
+        log(ERROR, "a", "root@pam", "third");
+        node.materializer.flush();
+        log(ERROR, "a", "root@pam", "fourth");
+
+        List<String> all = List.of("first", "second", "third", "fourth");
+        assertEquals(all, texts("--priority=err"));
+        assertEquals(all, texts("--priority=err", "--since=1h"));
+        assertEquals(all.subList(1, 4), texts("--priority=err", "-n", "3"));
+        assertEquals(ClusterLog.LINES_MAX + 304, texts("--since=1h").size());
+    }
+
+    @Test
+    void theJournalAloneHasEachLineOnceAndNoBookkeeping() throws IOException {
+        LogMessage retried = new LogMessage(INFO, 5, "a", "root@pam", "qm", "retried");
+        append(9, retried);
+        append(9, retried);
+        logAuthor();
+        node.close();
+        Files.delete(node.data().database());
+
+        assertEquals(List.of("retried"), texts());
+        node = StoredNode.open(directory);
+    }
+
+    private void logAuthor() throws IOException {
+        Author worker = new Author(0, Author.NO_LOGIN, 5, "pvedaemon");
+        append(0, LateAuthor.message(1, 1, "a", worker.workingFor("bob@pve", "PUT /access/acl")));
+    }
+
+    @Test
+    void bookkeepingIsOnlyInTheJournal() throws IOException {
+        log("real");
+        logAuthor();
+        node.materializer.flush();
+
+        assertEquals(List.of("real"), texts());
+        assertEquals(1, node.materializer.tree().clusterLog().newest(9).size());
+        CommandRun tail = CommandRun.of("journal", "tail", "--data-dir=" + directory);
+        assertTrue(tail.out().contains("PUT /access/acl (entries 1 to 1)"), tail::toString);
+    }
+
+    @Test
+    void aPeriodThatBeginsBeforeTheLogGetsANote() throws IOException {
+        log("old");
+        time = time.plus(8, ChronoUnit.MINUTES);
+        log("new");
+
+        assertTrue(run("--since=1h").err().contains("later than --since"));
+        assertEquals("", run("--since=5m").err());
+        assertEquals(List.of("new"), texts("--since=5m"));
+        assertEquals(List.of("old"), texts("--until=5m"));
+    }
+
+    @Test
+    void filtersSelectByNodeUserAndGuest() throws IOException {
+        String login = "successful auth for user 'bob@pve'";
+        String stop = "starting task " + STOP;
+        String edit = "update VM 1000: -cores 100";
+        log(login);
+        log(INFO, "b", "bob@pve!ci", stop);
+        log(INFO, "a", "alice@pve", edit);
+
+        assertEquals(List.of(stop), texts("--node=b"));
+        assertEquals(List.of(login, stop), texts("--by=bob"));
+        assertEquals(List.of(), texts("--by=root@pam"));
+        assertEquals(List.of(login, stop, edit), texts("--by=pvedaemon"));
+        assertEquals(List.of(stop), texts("100"));
+        assertEquals(List.of(edit), texts("vm:1000"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aNameSelectsOneOfTheGuestsThatHadItsId() throws IOException {
+        String file = "nodes/a/qemu-server/100.conf";
+        Stream.of("nodes", "nodes/a", "nodes/a/qemu-server").forEach(node::makeDirectory);
+        node.write(file, "name: web\nvmgenid: 1\n");
+        log("update VM 100: -cores 2");
+        node.delete(file);
+        node.write(file, "name: db\nvmgenid: 2\n");
+        log("update VM 100: -cores 8");
+
+        assertEquals(List.of("update VM 100: -cores 2"), texts("web"));
+        assertEquals(List.of("update VM 100: -cores 8"), texts("db"));
+        assertEquals(2, texts("100").size());
+        CommandRun.assertRefused("no guest named mail", run("mail"));
+    }
+
+    @Test
+    void aFilterThatHidesAGapSaysSo() throws IOException {
+        append(0, new LogMessage(4, 5, "b", "root", LogLine.GAP_TAG, "missing here: 3 lines"));
+        log("starting task " + STOP);
+
+        assertTrue(run("100").err().contains("1 gap in this period"));
+        assertEquals("", run().err());
+        assertEquals(List.of("missing here: 3 lines"), texts("--by=" + LogLine.GAP_TAG));
+    }
+
+    @Test
+    void jsonHasTheFieldsOfATask() throws IOException {
+        log(ERROR, "b", "bob@pve!ci", "end task " + STOP + " got timeout");
+
+        JsonNode action = new ObjectMapper().readTree(run("--json").out()).path("action");
+
+        assertEquals(
+                "{\"type\":\"qmstop\",\"user\":\"bob@pve!ci\",\"guests\":[100],"
+                        + "\"result\":\"error\",\"upid\":\""
+                        + STOP
+                        + "\"}",
+                action.toString());
+    }
+
+    @Test
+    void controlCharactersAreEscapedAndLettersAreNot() throws IOException {
+        log(INFO, "a\u001b", "eve\u009b", "\u001b[2J \\u001b \u009b \\u009b \\u00e4");
+
+        assertEquals(List.of("\\x1b[2J \\x1b \\x9b \\x9b \u00e4"), texts());
+        for (String out : List.of(run().out(), run("--json").out())) {
+            assertFalse(out.strip().chars().anyMatch(Character::isISOControl), out);
+        }
+    }
+
+    @Test
+    void addingALineNeedsADaemon() {
+        CommandRun.assertRefused("no daemon uses", run("--add=maintenance"));
+    }
+}

@@ -1,0 +1,91 @@
+package org.jpmxcfs.fuse.history;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.author.AuthorText;
+import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.materializer.views.LogLine;
+
+/**
+ * Selects lines of the cluster log.
+ *
+ * @param since only lines after this entry, or from this time on
+ * @param until only lines up to this entry or time
+ * @param content what else a line must satisfy
+ */
+public record LogFilter(
+        Optional<Moment> since, Optional<Moment> until, Predicate<LogLine> content) {
+    /** The same selection from another moment on. */
+    public LogFilter from(Moment moment) {
+        return new LogFilter(Optional.of(moment), until, content);
+    }
+
+    /** The same selection among the lines that were recorded after an entry. */
+    public LogFilter after(long index) {
+        return new LogFilter(
+                Optional.of(Moment.after(index)),
+                until,
+                line -> isInPeriod(line) && content.test(line));
+    }
+
+    /** Whether the period has a start, and lines before this first one would be part of it. */
+    public boolean beginsBefore(LogLine first) {
+        return since.isPresent()
+                && since.get()
+                        .asTime()
+                        .map(time -> time.getEpochSecond() < first.timeSeconds())
+                        .orElseGet(() -> first.uid() > 1 && isFrom(since.get(), first));
+    }
+
+    boolean isInPeriod(LogLine line) {
+        return since.map(start -> isFrom(start, line)).orElse(true)
+                && until.map(end -> isUpTo(end, line)).orElse(true);
+    }
+
+    private static boolean isFrom(Moment start, LogLine line) {
+        return start.asTime()
+                .map(time -> line.timeSeconds() >= time.getEpochSecond())
+                .orElseGet(() -> line.index() > start.asIndex().orElseThrow());
+    }
+
+    private static boolean isUpTo(Moment end, LogLine line) {
+        return end.asTime()
+                .map(time -> line.timeSeconds() <= time.getEpochSecond())
+                .orElseGet(() -> line.index() <= end.asIndex().orElseThrow());
+    }
+
+    /** Selects the lines of a program, or of a user with all tokens. A login is its user's. */
+    public static Predicate<LogLine> by(String name) {
+        return line -> {
+            String user = actionOf(line).map(LoggedAction::user).orElse(line.user());
+            return AuthorText.isUserNamed(Names.toText(user), name)
+                    || Names.toText(line.tag()).equals(name);
+        };
+    }
+
+    /** Selects the tasks and requests of all guests that have had an id. */
+    public static Predicate<LogLine> ofGuestId(long id) {
+        return line -> actionOf(line).filter(action -> action.guests().contains(id)).isPresent();
+    }
+
+    /**
+     * Selects the tasks and requests of one guest. They begin before its file exists and end after
+     * it, so only the times in which another guest had the id are left out.
+     *
+     * @param withSameId all guests that have had its id
+     */
+    public static Predicate<LogLine> ofGuest(GuestLife guest, List<GuestLife> withSameId) {
+        List<GuestLife> others =
+                withSameId.stream().filter(other -> other.life() != guest.life()).toList();
+        return ofGuestId(guest.path().id())
+                .and(line -> others.stream().noneMatch(other -> other.existsAt(line.index())));
+    }
+
+    private static Optional<LoggedAction> actionOf(LogLine line) {
+        return LoggedAction.parse(line.user(), line.text());
+    }
+}
