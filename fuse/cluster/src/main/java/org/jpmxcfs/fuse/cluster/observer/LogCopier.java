@@ -21,6 +21,10 @@ import org.slf4j.LoggerFactory;
 final class LogCopier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogCopier.class);
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A script can overrun the ring within a second. */
+    private static final long BURST_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long RING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final PeerLog log;
@@ -59,10 +63,11 @@ final class LogCopier implements AutoCloseable {
     long copy() throws IOException {
         List<LogLine> newest = log.read();
         boolean isDue = nanoClock.getAsLong() - ringReadNanos >= RING_NANOS;
-        boolean isEnough =
-                newest.size() < PeerLog.SHOWN_MAX || (!isDue && recorder.isContinuedBy(newest));
-        recorder.record(isEnough ? newest : readRing(newest));
-        return POLL_NANOS;
+        boolean isPartial = newest.size() >= PeerLog.SHOWN_MAX;
+        boolean isBurst = isPartial && !recorder.isContinuedBy(newest);
+        boolean isRecorded =
+                recorder.record(isBurst || (isPartial && isDue) ? readRing(newest) : newest);
+        return isBurst && isRecorded ? BURST_POLL_NANOS : POLL_NANOS;
     }
 
     /** Without IPC the newest lines must do, and the recorder marks what is missing. */

@@ -121,9 +121,15 @@ public final class LogRecorder {
 
     private boolean mayFollowGap(List<LogLine> ring, Fresh first) {
         boolean isNumberedOn = first.missingCount >= 0 && first.line.uid() > 1;
-        return (hasEarlierLines || !known.isEmpty())
-                && !isNumberedOn
-                && ring.stream().map(Id::of).noneMatch(known::contains);
+        if (isNumberedOn) {
+            return false;
+        }
+        if (known.isEmpty()) {
+            return hasEarlierLines;
+        }
+        // Lines that are not copied were recorded directly, and can fill the ring, too.
+        return ring.stream()
+                .allMatch(line -> isCopied.test(line.node()) && !known.contains(Id.of(line)));
     }
 
     private boolean append(List<Fresh> lines, boolean mayFollowGap) throws IOException {

@@ -186,6 +186,15 @@ class LogRecorderTest {
     }
 
     @Test
+    void aRingThatOwnLinesHaveFilledIsNoGap() throws IOException {
+        recorder.record(lines("a", 1, 2));
+
+        recorder.record(join(lines(OWN_NODE, 5, 6), List.of(line("a", 1, 2000, "start"))));
+
+        assertEquals(List.of("a1", "a2", "start"), recorded);
+    }
+
+    @Test
     void aDeclinedLineIsRecordedByTheNextCall() throws IOException {
         acceptedMax = 2;
         assertFalse(recorder.record(lines("a", 1, 4)));
