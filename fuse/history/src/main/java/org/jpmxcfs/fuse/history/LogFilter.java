@@ -1,9 +1,7 @@
 package org.jpmxcfs.fuse.history;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
@@ -70,19 +68,6 @@ public record LogFilter(
     /** Selects the tasks and requests of all guests that have had an id. */
     public static Predicate<LogLine> ofGuestId(long id) {
         return line -> actionOf(line).filter(action -> action.guests().contains(id)).isPresent();
-    }
-
-    /**
-     * Selects the tasks and requests of one guest. They begin before its file exists and end after
-     * it, so only the times in which another guest had the id are left out.
-     *
-     * @param withSameId all guests that have had its id
-     */
-    public static Predicate<LogLine> ofGuest(GuestLife guest, List<GuestLife> withSameId) {
-        List<GuestLife> others =
-                withSameId.stream().filter(other -> other.life() != guest.life()).toList();
-        return ofGuestId(guest.path().id())
-                .and(line -> others.stream().noneMatch(other -> other.existsAt(line.index())));
     }
 
     private static Optional<LoggedAction> actionOf(LogLine line) {

@@ -31,7 +31,6 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.LogLineJson;
 import org.jpmxcfs.fuse.history.LogSearch;
-import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.TimeText;
@@ -306,17 +305,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         if (id.isPresent()) {
             return LogFilter.ofGuestId(id.getAsLong());
         }
-        return NodeHistory.read(data, reading(), history -> ofNamedGuest(history.view().guests()));
-    }
-
-    private Predicate<LogLine> ofNamedGuest(GuestFinder guests) throws IOException {
-        Optional<GuestLife> named = guests.find(guest, OptionalLong.empty());
-        if (named.isEmpty()) {
-            throw new UserException(
-                    "the history has no guest named %s; give its id, or search texts with --grep"
-                            .formatted(Printable.line(guest)));
-        }
-        return LogFilter.ofGuest(named.get(), guests.withId(named.get().path().id()));
+        return NodeHistory.read(data, reading(), history -> history.logLinesOf(guest));
     }
 
     /** Returns whether the output still has a reader. */

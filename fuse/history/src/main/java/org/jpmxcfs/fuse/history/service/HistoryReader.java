@@ -15,8 +15,10 @@ import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.Comparison;
 import org.jpmxcfs.fuse.history.FileDifference;
+import org.jpmxcfs.fuse.history.LogFilter;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
+import org.jpmxcfs.fuse.history.change.GuestLife;
 import org.jpmxcfs.fuse.history.undo.UndoOptions;
 import org.jpmxcfs.fuse.history.undo.UndoPlanner;
 import org.jpmxcfs.fuse.history.undo.plan.RestorationPlan;
@@ -41,6 +43,7 @@ import org.jpmxcfs.materializer.history.ProgressListener;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.views.GuestPath;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * The questions to the history, for one query of a {@link HistoryService}. The view and the journal
@@ -121,6 +124,26 @@ public final class HistoryReader implements AutoCloseable {
         return GuestFinder.mayName(word)
                 ? view().guests().subject(word, path, index)
                 : new Subject.OfPath(path);
+    }
+
+    /**
+     * Selects the lines of the cluster log about the guest with a name. Its tasks begin before its
+     * file exists and end after it, so only the times of other guests with its id are left out.
+     */
+    public Predicate<LogLine> logLinesOf(String guestName) throws IOException {
+        Optional<GuestLife> named = view().guests().find(guestName, OptionalLong.empty());
+        if (named.isEmpty()) {
+            throw new UserException(
+                    "the history has no guest named %s; give its id, or search texts with --grep"
+                            .formatted(Printable.line(guestName)));
+        }
+        long id = named.get().path().id();
+        List<GuestLife> others =
+                view().guests().withId(id).stream()
+                        .filter(other -> other.life() != named.get().life())
+                        .toList();
+        return LogFilter.ofGuestId(id)
+                .and(line -> others.stream().noneMatch(other -> other.existsAt(line.index())));
     }
 
     /** Whether a subject is a guest, or a path that has changed or is older than the history. */
