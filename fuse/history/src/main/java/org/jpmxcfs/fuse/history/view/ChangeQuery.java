@@ -18,8 +18,8 @@ import org.jpmxcfs.fuse.proxmox.settings.ObjectKind;
  *     object or role; or the name of a change
  * @param scope where the search looks
  * @param withQuiet also changes that {@link ChangeWords#of} has no words for, such as of locks
- * @param kinds of objects; empty for all. If they include permissions, a guest also has those that
- *     were granted on it.
+ * @param kinds of objects; empty for all. A guest also has the permissions on it and its HA
+ *     resource, if these kinds are included.
  */
 public record ChangeQuery(
         Subject subject,

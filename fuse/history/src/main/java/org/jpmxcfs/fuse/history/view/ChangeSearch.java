@@ -144,9 +144,12 @@ final class ChangeSearch {
         Set<Long> changes = new HashSet<>();
         SortedSet<String> paths = new TreeSet<>();
         List<Subject> subjects = new ArrayList<>(List.of(query.subject()));
-        if (query.subject() instanceof Subject.OfGuest
-                && query.kinds().contains(ObjectKind.PERMISSION)) {
+        boolean isOfGuest = query.subject() instanceof Subject.OfGuest;
+        if (isOfGuest && query.kinds().contains(ObjectKind.PERMISSION)) {
             subjects.add(new Subject.OfPath(UserFile.PATH));
+        }
+        if (isOfGuest && query.kinds().contains(ObjectKind.HA_RESOURCE)) {
+            subjects.add(new Subject.OfPath(ObjectKind.HA_RESOURCE.sectionFile().orElseThrow()));
         }
         for (Subject subject : subjects) {
             new ChangeSearch(database, ChangeQuery.of(subject, query.filter()))
@@ -229,22 +232,7 @@ final class ChangeSearch {
 
     private void selectSubject() throws IOException {
         if (query.subject() instanceof Subject.OfGuest of) {
-            GuestLife guest = of.guest();
-            String own = "SELECT change FROM files WHERE guest = ? AND guest != 0";
-            if (query.kinds().contains(ObjectKind.PERMISSION)) {
-                whereIdIn(
-                        own
-                                + " UNION "
-                                + OF_OBJECTS
-                                + "o.name > ? AND o.name < ? AND s.entry BETWEEN ? AND ?",
-                        guest.life(),
-                        "/vms/" + guest.path().id() + " ",
-                        "/vms/" + guest.path().id() + "!",
-                        guest.firstIndex(),
-                        guest.endIndex().orElse(OPEN));
-            } else {
-                whereIdIn(own, guest.life());
-            }
+            selectGuest(of.guest());
             return;
         }
         String path = query.subject().path();
@@ -264,6 +252,30 @@ final class ChangeSearch {
             }
             whereIdIn("SELECT change FROM files WHERE path IN " + list(ids));
         }
+    }
+
+    /** Its own files, and on request its permissions and its HA resource while it existed. */
+    private void selectGuest(GuestLife guest) {
+        long id = guest.path().id();
+        long end = guest.endIndex().orElse(OPEN);
+        List<String> selects = new ArrayList<>();
+        List<Object> own = new ArrayList<>(List.of(guest.life()));
+        selects.add("SELECT change FROM files WHERE guest = ? AND guest != 0");
+        if (query.kinds().contains(ObjectKind.PERMISSION)) {
+            selects.add(OF_OBJECTS + "o.name > ? AND o.name < ? AND s.entry BETWEEN ? AND ?");
+            Collections.addAll(
+                    own, "/vms/" + id + " ", "/vms/" + id + "!", guest.firstIndex(), end);
+        }
+        if (query.kinds().contains(ObjectKind.HA_RESOURCE)) {
+            selects.add(OF_OBJECTS + "o.name = ? AND o.kind = ? AND s.entry BETWEEN ? AND ?");
+            Collections.addAll(
+                    own,
+                    Long.toString(id),
+                    ObjectKind.HA_RESOURCE.label(),
+                    guest.firstIndex(),
+                    end);
+        }
+        whereIdIn(String.join(" UNION ", selects), own.toArray());
     }
 
     /** Finds the names that the file at a path had before, and those that it got afterwards. */
