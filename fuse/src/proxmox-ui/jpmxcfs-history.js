@@ -22,6 +22,7 @@
   const PAGE_CHANGES_MAX = 200;
   const WIDE_PIXELS = 1050; // a narrower grid has the node and the name of a change only in the details
   const NARROW_PIXELS = 680; // a narrower one has two columns of two lines
+  const TIME_PIXELS = 165; // a date with its time, also in a wide font such as DejaVu Sans
   const NEAR_END_PIXELS = 100; // of scrolling, at which older rows are loaded
 
   const METHODS = { create: "POST", set: "PUT", delete: "DELETE" };
@@ -44,7 +45,8 @@
   // Icon and tooltip.
   const EMPHASES = {
     grant: ["unlock", "Rights were granted"],
-    removal: ["minus-circle", "Something was removed or revoked"],
+    removal: ["minus-circle", "Something was removed, or rights were taken away"],
+    protection: ["shield", "A protection was turned off or weakened"],
     secret: ["key", "It involves a password, key or other secret"],
   };
 
@@ -98,7 +100,7 @@
     ["Firewalls", "firewall,node-firewall,guest-firewall", "guest node"],
     ["Storages", "storage,multipath"],
     ["Jobs", "job,replication"],
-    ["HA", "ha,ha-group,ha-rule"],
+    ["HA", "ha,ha-group,ha-rule", "guest"],
     ["SDN", "zone,vnet,subnet,sdn-controller,ipam,sdn-dns,sdn"],
     ["Mappings", "pci-mapping,usb-mapping,dir-mapping"],
     ["Notifications, Metrics", "notification,metric-server"],
@@ -123,6 +125,7 @@
 
     .jpmxcfs-grant { --mark: #2f9e4f; }
     .jpmxcfs-removal { --mark: #ec5140; }
+    .jpmxcfs-protection { --mark: #e0559f; }
     .jpmxcfs-secret { --mark: #a271e0; }
     .jpmxcfs-gap, .jpmxcfs-in-gap { --mark: #d98c00; }
     .jpmxcfs-row > td:first-child { box-shadow: inset 4px 0 var(--mark, transparent); }
@@ -835,7 +838,7 @@
   // A column with "widthMin" is hidden in a grid that is narrower.
   function changeColumns() {
     return [
-      column(gettext("Time"), timeHtml, { width: 145 }),
+      column(gettext("Time"), timeHtml, { width: TIME_PIXELS }),
       column(gettext("User name"), userHtml, { width: 115, widthMin: NARROW_PIXELS }),
       column(gettext("Node"), (row) => line(escaped(row.node)), { width: 90, widthMin: WIDE_PIXELS }),
       column("Object", objectHtml, { flex: 1, maxWidth: 300, widthMin: NARROW_PIXELS }),
@@ -866,7 +869,7 @@
       columns: [
         textColumn("Setting", (one) => one.label ?? one.name, { width: 170 }),
         textColumn(gettext("Value"), (one) => one.shownValue ?? one.value, { flex: 1 }),
-        textColumn(gettext("Time"), (one) => timeText(one.time), { width: 150 }),
+        textColumn(gettext("Time"), (one) => timeText(one.time), { width: TIME_PIXELS }),
         textColumn(gettext("User name"), (one) => one.user, { width: 130 }),
         textColumn("Applied by", (one) => one.appliedBy, { width: 130, hidden: !settings.some((it) => it.appliedBy) }),
         column("Change", (one) => withChangeLinks(String(nameOf(one)), () => true), { width: 90 }),
@@ -896,7 +899,7 @@
 
   function isInHeading(row, search = "") {
     const { title, description } = displayOf(row);
-    const heading = [row.object, title, description, row.changeName, row.client].join(" ").toLowerCase();
+    const heading = [row.object, title, description, row.changeName, row.user, row.client].join(" ").toLowerCase();
     const words = search.toLowerCase().split(/\s+/);
     return words.every((word) => heading.includes(word));
   }
@@ -914,6 +917,7 @@
     let isLoading = false;
     let shown = []; // the rows of the grid
     let notes = []; // about the nodes whose changes have no user
+    let hasUnsearched = false; // only the first page from each node says so
     let selection; // the selected row, with its unmet needs
 
     function filters() {
@@ -927,6 +931,7 @@
         since: isValid("since") && seconds(field("since"), 0),
         until: isValid("until") && seconds(field("until"), 1),
         destroyed: field("kind") === DESTROYED && 1,
+        marked: field("marked") && 1,
       };
       return Object.fromEntries(Object.entries(all).filter(([, value]) => value));
     }
@@ -944,9 +949,11 @@
       let page = { source, older: before };
       let count = 0;
       let isShort;
+      let isPartial = before > 0 && hasUnsearched;
       const changes = [];
       do {
         page = await pageAfter(page, parameters, onRetry);
+        isPartial ||= Boolean(page.hasUnsearched);
         newestSource = before || count ? newestSource : page.source;
         const ofPage = { source: page.source, notes: page.notes ?? [] };
         const isFoundBySetting = (row) =>
@@ -954,7 +961,7 @@
         changes.push(...page.changes.map((row) => ({ ...row, ...ofPage, isFoundBySetting: isFoundBySetting(row) })));
         isShort = page.older > VERSION_MARK || (skipsEmpty && !changes.some((row) => row.number));
       } while (isShort && page.older && ++count < EMPTY_PAGES_MAX);
-      return { ...page, changes };
+      return { ...page, changes, hasUnsearched: isPartial };
     }
 
     // All rows of the filter or, after an error, none. Leaving the tab cancels it.
@@ -985,7 +992,7 @@
 
     // ExtJS adds a field to the rows that it gets.
     function show(page, rows) {
-      ({ source, older } = page);
+      ({ source, older, hasUnsearched = hasUnsearched } = page);
       if (!isEqual(rows, shown) || !rows.length) {
         const selected = grid.getSelection()[0]?.data;
         shown = rows;
@@ -1084,7 +1091,7 @@
     async function showChange(name) {
       const place = () => shown.findIndex((row) => row.changeName === name);
       if (place() < 0) {
-        await setFilters({ search: name, kind: null, user: "", since: null, until: null });
+        await setFilters({ search: name, kind: null, marked: false, user: "", since: null, until: null });
       }
       for (let pages = 0; place() < 0 && older && pages < EMPTY_PAGES_MAX && !grid.destroyed; pages++) {
         await load(older);
@@ -1161,6 +1168,11 @@
         editable: false,
         matchFieldWidth: false,
         store: [["", gettext("All")], ...kinds],
+      }),
+      filter("checkbox", "marked", undefined, {
+        width: undefined,
+        boxLabel: "Marked",
+        autoEl: { tag: "div", "data-qtip": "Only grants, removals, weakened protection and secrets" },
       }),
       button("filter", "", "toggleFilters", { ...symbol("filter", "Filter by user and days"), enableToggle: true }),
     ];

@@ -37,8 +37,9 @@ my %SOURCE = (source => optional('string', 'The node whose history is asked.', f
 my %FILTERS = (
     user => optional('string', 'A part of the name of the user.', maxLength => 128),
     setting => optional('string', 'A part of the name of a setting.', maxLength => 128),
-    search => optional('string', "Words in the object, summary, name or settings of a row.", maxLength => 128),
+    search => optional('string', 'Words in the object, summary, name, user or settings.', maxLength => 128),
     kind => optional('string', 'Only these kinds of objects, with commas.', pattern => '[a-z,-]{1,256}'),
+    marked => optional('boolean', 'Only rows with a mark: grants, removals, weakened protection, secrets.'),
     since => optional('integer', 'The earliest time, in seconds since 1970.', minimum => 0, maximum => 1 << 40),
     until => optional('integer', 'The latest time, in seconds since 1970.', minimum => 0, maximum => 1 << 40),
     before => optional('integer', "The value 'older' of the page before.", minimum => 0, maximum => 1 << 53),
@@ -170,7 +171,7 @@ sub changes {
     my %query = (
         guest => 0 + ($parameters->{vmid} // 0),
         kinds => [split /,/, $parameters->{kind} // ''],
-        destroyed => $parameters->{destroyed} ? JSON::PP::true : JSON::PP::false,
+        (map { ($_ => $parameters->{$_} ? JSON::PP::true : JSON::PP::false) } qw(destroyed marked)),
         (map { ($_ => '' . ($parameters->{$_} // '')) } qw(node user setting search)),
         (map { ($_ => 0 + ($parameters->{$_} // 0)) } qw(since until before limit)),
     );
@@ -181,6 +182,11 @@ sub changes {
     # An older daemon ignores these filters.
     if ((length $query{search} || @{ $query{kinds} }) && any { !defined $_->{kind} } @{ $page->{changes} }) {
         Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs cannot search; upgrade it');
+    }
+    # The rows of gaps, and those that only count further objects, never have a mark.
+    my @objects = grep { $_->{number} && ($_->{kind} // 'unknown') ne '' } @{ $page->{changes} };
+    if ($parameters->{marked} && any { !$_->{display} || !$_->{display}{emphasis} } @objects) {
+        Jpmxcfs::Daemon::fail($Jpmxcfs::Daemon::REFUSED, 'this jpmxcfs cannot filter by marks; upgrade it');
     }
     return $page;
 }

@@ -209,6 +209,8 @@
     grid.press("undo");
   });
   await step("the reason for the shell", [{ ...whole, steps: [], reason: HTML }], () => grid.press("undo"));
+  await step("marked rows", [page(0)], () => grid.type("marked", true));
+  await step("all rows again", [page(0)], () => grid.type("marked", false));
   await step("destroyed guests", [page(0)], () => grid.type("kind", "destroyed"));
   await step("closing the filters clears them", [page(0), page(0)], () => {
     grid.type("user", "bob");

@@ -181,29 +181,45 @@ public record HistoryTab(
             throws IOException {
         Subject subject = subject(view, user, query);
         ChangeQuery whole = ChangeQuery.of(subject, filter(query, OptionalLong.empty()));
-        PageBounds bounds =
-                PageBounds.of(view.coverage(), whole, PageCursor.parse(query.before()), elsewhere);
+        Optional<PageCursor> cursor = PageCursor.parse(query.before());
+        PageBounds bounds = PageBounds.of(view.coverage(), whole, cursor, elsewhere);
         TabRows shown = new TabRows(user, new AllowList(user, view, node), view, query);
-        Set<ObjectKind> kinds =
-                query.guest() == 0 ? Set.of() : Set.of(ObjectKind.values()); // adds permissions
-        long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
-        boolean hasUnsearched = query.isByContent() && hasUnsearched(view, subject);
         List<TabChanges.Row> rows = new ArrayList<>();
+        OptionalLong stop = addRows(shown, subject, bounds, rows);
+        boolean isContinued = cursor.filter(PageCursor.BelowChange.class::isInstance).isPresent();
+        return new TabChanges(
+                node,
+                GapRows.addedTo(rows, bounds.gapsUntil(stop)),
+                bounds.next(stop).map(PageCursor::encoded).orElse(0L),
+                notes.get(),
+                query.isByContent() && !isContinued && hasUnsearched(view, subject));
+    }
+
+    /**
+     * Adds the rows of one page.
+     *
+     * @return the number below which this node continues; empty if it has no further page
+     */
+    private static OptionalLong addRows(
+            TabRows shown, Subject subject, PageBounds bounds, List<TabChanges.Row> rows)
+            throws IOException {
+        TabQuery query = shown.query();
+        // With all kinds, a guest also has its permissions and its HA resource.
+        Set<ObjectKind> kinds = query.guest() == 0 ? Set.of() : Set.of(ObjectKind.values());
+        long deadlineNanos = System.nanoTime() + SEARCH_MAX.toNanos();
         int count = 0;
         OptionalLong below = bounds.start().below();
         do {
-            List<Change> batch =
-                    view.newest(
-                            ChangeQuery.of(subject, filter(query, below)).ofKinds(kinds),
-                            BATCH_CHANGES);
+            ChangeQuery older = ChangeQuery.of(subject, filter(query, below)).ofKinds(kinds);
+            List<Change> batch = shown.view().newest(older, BATCH_CHANGES);
             for (int i = batch.size() - 1; i >= 0; i--) {
                 ChangeHead head = batch.get(i).head();
                 if (bounds.isHandedOver(head.number())) {
-                    return page(bounds, rows, OptionalLong.empty(), hasUnsearched);
+                    return OptionalLong.empty();
                 }
                 boolean isFull = count >= query.limit() || rows.size() >= PAGE_ROWS_MAX;
                 if (isFull && bounds.mayEndAt(below.orElseThrow())) {
-                    return page(bounds, rows, below, hasUnsearched);
+                    return below;
                 }
                 if (!bounds.isShownAlready(head)) {
                     count += rows.addAll(shown.of(batch.get(i))) ? 1 : 0;
@@ -211,29 +227,16 @@ public record HistoryTab(
                 below = OptionalLong.of(head.number());
             }
             if (batch.size() < BATCH_CHANGES) {
-                return page(bounds, rows, OptionalLong.empty(), hasUnsearched);
+                return OptionalLong.empty();
             }
         } while (System.nanoTime() - deadlineNanos < 0 || !bounds.mayEndAt(below.orElseThrow()));
-        return page(bounds, rows, below, hasUnsearched);
+        return below;
     }
 
     /** The files, number and times of such changes may be hidden from the user. */
     private static boolean hasUnsearched(HistoryView view, Subject subject) throws IOException {
         ChangeQuery ever = ChangeQuery.of(subject, ChangeFilter.ALL);
         return view.unsearched(ever.ofKinds(Set.of(ObjectKind.values()))).isPresent();
-    }
-
-    private TabChanges page(
-            PageBounds bounds,
-            List<TabChanges.Row> rows,
-            OptionalLong stop,
-            boolean hasUnsearched) {
-        return new TabChanges(
-                node,
-                GapRows.addedTo(rows, bounds.gapsUntil(stop)),
-                bounds.next(stop).map(PageCursor::encoded).orElse(0L),
-                notes.get(),
-                hasUnsearched);
     }
 
     private static ChangeFilter filter(TabQuery query, OptionalLong below) {

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.tab;
 
 import java.util.List;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
 
 /**
  * One page of a tab. Its fields are those of the routes below {@code /cluster/jpmxcfs}.
@@ -10,7 +11,7 @@ import java.util.List;
  * @param older the value of {@code before} for the next page; 0 at the end
  * @param notes sentences about the nodes whose changes have no user
  * @param hasUnsearched whether the filters cannot look into some changes, because their content is
- *     redacted or unreadable
+ *     redacted or unreadable. Only the first page from each source says so.
  */
 public record TabChanges(
         String source, List<Row> changes, long older, List<String> notes, boolean hasUnsearched) {
@@ -67,7 +68,7 @@ public record TabChanges(
      * How the tab shows a row. The texts are for people, and may change between releases.
      *
      * @param title the object in the words of Proxmox's web UI, as {@code description} the summary
-     * @param emphasis the label of an {@link Emphasis}, or empty
+     * @param emphasis the label of the row's first {@link ChangeMark}, or empty
      * @param link the id or name of the object; null if it is known to be gone. So it never names a
      *     later guest with the same id.
      * @param mentions the names of other changes in the description

@@ -17,9 +17,10 @@ import org.jpmxcfs.materializer.history.LateAuthor;
  * @param before only changes with a lower number
  * @param destroyed only the destructions of guests
  * @param limit how many changes
- * @param search words that must all occur in a row: in its object, summary, name or settings, or as
- *     its client
+ * @param search words that must all occur in a row: in its object, summary, name, author or
+ *     settings, or as its client
  * @param kinds labels of kinds of objects
+ * @param marked only rows with a mark
  */
 public record TabQuery(
         long guest,
@@ -32,7 +33,8 @@ public record TabQuery(
         boolean destroyed,
         int limit,
         String search,
-        List<String> kinds) {
+        List<String> kinds,
+        boolean marked) {
     private static final int LIMIT_DEFAULT = 50;
     private static final int LIMIT_MAX = 200;
 
@@ -56,12 +58,14 @@ public record TabQuery(
             long before,
             boolean destroyed,
             int limit) {
-        this(guest, node, user, setting, since, until, before, destroyed, limit, "", List.of());
+        this(
+                guest, node, user, setting, since, until, before, destroyed, limit, "", List.of(),
+                false);
     }
 
     /** Whether it selects by what a change has written. */
     boolean isByContent() {
-        return !search.isBlank() || !setting.isEmpty() || !kinds.isEmpty();
+        return !search.isBlank() || !setting.isEmpty() || !kinds.isEmpty() || marked;
     }
 
     boolean wantsKind(String label) {

@@ -10,11 +10,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.history.change.Change;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
 import org.jpmxcfs.fuse.history.change.ChangeWords;
 import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.change.ChangedObject;
 import org.jpmxcfs.fuse.history.change.Event;
 import org.jpmxcfs.fuse.history.change.GuestLife;
+import org.jpmxcfs.fuse.history.change.MarkRules;
 import org.jpmxcfs.fuse.history.undo.ChosenSettings;
 import org.jpmxcfs.fuse.history.undo.reversal.GuestSettings;
 import org.jpmxcfs.fuse.history.view.Coverage;
@@ -70,15 +72,17 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
             String action,
             String summary,
             String description,
-            List<Setting> settings) {
-        Stream<String> texts(ChangeHead head) {
+            List<Setting> settings,
+            Optional<ChangeMark> mark) {
+        Stream<String> texts(ChangeHead head, String author) {
             Stream<String> heading =
                     Stream.of(
                             object.label(),
                             InterfaceWords.title(object),
                             summary,
                             description,
-                            head.label());
+                            head.label(),
+                            author);
             return Stream.concat(heading, settings.stream().flatMap(Part::textsOf));
         }
 
@@ -96,19 +100,23 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
     /** The rows of a change; none if it is hidden or does not match. */
     List<Row> of(Change change) throws IOException {
         ChangeHead head = change.head();
-        if (!query.wantsUser(allowed.author(head)) || !query.wantsTime(seconds(head))) {
+        String author = allowed.author(head);
+        if (!query.wantsUser(author) || !query.wantsTime(seconds(head))) {
             return List.of();
         }
 
         List<ChangedObject> visible = allowed.objectsOf(change);
         List<ChangedObject> objects = oneEach(visible);
+        MarkRules marks = new MarkRules(change);
         List<Part> found = new ArrayList<>();
         for (ChangedObject object : objects) {
+            Optional<ChangeMark> mark = marks.of(object).stream().findFirst();
             if (query.wantsKind(kindOf(object))
+                    && (!query.marked() || mark.isPresent())
                     && (!query.destroyed() || isLastOfGuest(head, object))) {
-                Part part = part(head, object);
+                Part part = part(head, object, mark);
                 if ((query.setting().isEmpty() || !part.settings().isEmpty())
-                        && query.finds(part.texts(head), allowed.client(head))) {
+                        && query.finds(part.texts(head, author), allowed.client(head))) {
                     found.add(part);
                 }
             }
@@ -198,7 +206,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
         return isOfSdn ? "sdn" : object.key().kind().label();
     }
 
-    private Part part(ChangeHead head, ChangedObject object) {
+    private Part part(ChangeHead head, ChangedObject object, Optional<ChangeMark> mark) {
         List<Setting> settings = new ArrayList<>();
         object.sections().forEach(section -> settings.addAll(settingsOf(section)));
         settings.removeIf(setting -> !query.wantsSetting(setting.name()));
@@ -212,14 +220,15 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
             settings.removeIf(setting -> KnownSettings.ofGuest(setting.name()).is(Trait.GENERATED));
         }
         if (action.equals(CREATED) && head.takeover().isPresent()) {
-            return new Part(object, "first seen", "first seen", "First seen", settings);
+            return new Part(object, "first seen", "first seen", "First seen", settings, mark);
         }
         return new Part(
                 object,
                 action,
                 ChangeWords.of(head, object).what(),
                 InterfaceWords.description(head, object),
-                settings);
+                settings,
+                mark);
     }
 
     private Row row(ChangeHead head, Part part, String request, List<UndoNeed> needsOfWhole)
@@ -259,9 +268,7 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                 new Display(
                         InterfaceWords.title(object),
                         shortened(part.description()),
-                        isFirstState(head, object)
-                                ? ""
-                                : Emphasis.of(object).map(Emphasis::label).orElse(""),
+                        part.mark().map(ChangeMark::label).orElse(""),
                         isGone(object) ? null : key.name(),
                         mentions(head, object)));
     }
@@ -288,11 +295,6 @@ record TabRows(TabUser user, AllowList allowed, HistoryView view, TabQuery query
                 null,
                 List.of(),
                 Display.plain(more, "Changed"));
-    }
-
-    /** What was there when the history began was not granted then. */
-    private static boolean isFirstState(ChangeHead head, ChangedObject object) {
-        return head.takeover().isPresent() && object.file().pathBefore().isEmpty();
     }
 
     private boolean isGone(ChangedObject object) throws IOException {

@@ -285,7 +285,7 @@ class ProxmoxVerdictsTest {
     }
 
     private static TabQuery search(String words, String... kinds) {
-        return new TabQuery(0, "", "", "", 0, 0, 0, false, 0, words, List.of(kinds));
+        return new TabQuery(0, "", "", "", 0, 0, 0, false, 0, words, List.of(kinds), false);
     }
 
     private static TabQuery filter(String user, String setting) {

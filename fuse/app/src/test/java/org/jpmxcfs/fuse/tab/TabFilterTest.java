@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.tab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +41,8 @@ class TabFilterTest {
             story.name(1, node.save("", TabStory.WEB, "cores: 1\n"), "alice@pve", client);
             TabUser user = TabStory.user("bob@pve", "/=" + privilege + " /vms/100=VM.Audit");
 
-            TabQuery query = new TabQuery(100, "", "", "", 0, 0, 0, false, 50, search, List.of());
+            TabQuery query =
+                    new TabQuery(100, "", "", "", 0, 0, 0, false, 50, search, List.of(), false);
 
             assertEquals(count, node.tab().changes(user, query).changes().size());
         }
@@ -80,7 +82,7 @@ class TabFilterTest {
         try (TabStory node = TabStory.in(directory)) {
             TabUser user = TabStory.user("bob@pve", "/=Sys.Audit");
             List<String> kinds = kind.isEmpty() ? List.of() : List.of(kind);
-            TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 50, search, kinds);
+            TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 50, search, kinds, false);
             node.save("alice@pve", "user.cfg", "group:interns:::\n");
             assertFalse(node.tab().changes(user, query).hasUnsearched());
 
@@ -91,12 +93,78 @@ class TabFilterTest {
     }
 
     @Test
+    void shouldSayOnlyOnTheFirstPageThatChangesWereNotSearched() throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            TabUser user = TabStory.user("bob@pve", "/=Sys.Audit");
+            long number = node.save("a@pve", "user.cfg", Names.ofBytes(RemovedContent.ofSize(80)));
+
+            TabQuery next =
+                    new TabQuery(0, "", "", "", 0, 0, number, false, 50, "x", List.of(), false);
+
+            assertTrue(node.tab().changes(user, searching("x", false)).hasUnsearched());
+            assertFalse(node.tab().changes(user, next).hasUnsearched());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Sys.Syslog, 1", "Sys.Audit, 0"})
+    void shouldFindAnAuthorOnlyForThoseWhoMaySeeTheName(String privilege, int count)
+            throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            node.save("alice@pve", TabStory.WEB, "cores: 1\n");
+            node.save("carol@pve", TabStory.WEB, "cores: 2\n");
+            TabUser user = TabStory.user("bob@pve", "/=" + privilege + " /vms/100=VM.Audit");
+
+            assertEquals(count, summaries(node, user, searching("carol cores", false)).size());
+        }
+    }
+
+    @Test
+    void shouldListOnlyMarkedRows() throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            node.save("alice@pve", TabStory.WEB, "cores: 1\nprotection: 1\n");
+            node.save("alice@pve", TabStory.WEB, "cores: 1\nprotection: 0\n");
+            node.save("alice@pve", TabStory.WEB, "cores: 2\nprotection: 0\n");
+            TabUser user = TabStory.user("bob@pve", "/=Sys.Audit /vms/100=VM.Audit");
+
+            assertEquals(List.of("protection 1 -> 0"), summaries(node, user, searching("", true)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/=Sys.Audit, true", "/=, false"})
+    void shouldListTheHaResourceOfAGuestButNotOfAFormerOne(String privilege, boolean isShown)
+            throws IOException {
+        try (TabStory node = TabStory.in(directory)) {
+            String resources = "ha/resources.cfg";
+            node.save("alice@pve", resources, "vm: 100\n\tstate started\n");
+            node.save("alice@pve", TabStory.WEB, "cores: 1\n");
+            node.save("alice@pve", resources, "vm: 100\n\tstate stopped\n\nvm: 101\n");
+            TabUser user = TabStory.user("bob@pve", privilege + " /vms/100=VM.Audit");
+
+            List<String> own = List.of("created on node1");
+            List<String> all = List.of("state started -> stopped", "created on node1");
+            assertEquals(isShown ? all : own, summaries(node, user, TabStory.ofGuest(100)));
+        }
+    }
+
+    private static TabQuery searching(String words, boolean isMarked) {
+        return new TabQuery(0, "", "", "", 0, 0, 0, false, 50, words, List.of(), isMarked);
+    }
+
+    private static List<String> summaries(TabStory node, TabUser user, TabQuery query)
+            throws IOException {
+        return node.tab().changes(user, query).changes().stream().map(Row::summary).toList();
+    }
+
+    @Test
     void shouldListUnderSdnThatItWasApplied() throws IOException {
         try (TabStory node = TabStory.in(directory)) {
             node.save("alice@pve", "sdn/.running-config", "{}");
             TabUser user = TabStory.user("bob@pve", "/=Sys.Audit /sdn=SDN.Audit");
 
-            TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 50, "", List.of("sdn"));
+            TabQuery query =
+                    new TabQuery(0, "", "", "", 0, 0, 0, false, 50, "", List.of("sdn"), false);
 
             assertEquals(
                     List.of("applied"),

@@ -80,7 +80,7 @@ class TabReadingTest {
                     user.cfg $ group:g::: $ group:g:b@pve:: $ Group g: Member added: b@pve $ grant
                     user.cfg $ role:R:VM.Audit: $ role:R:VM.Audit,Sys.Modify: $ Role R: Privilege added: Sys.Modify $ grant
                     user.cfg $ '' $ acl:1:/:@ops:Administrator: $ Permission on /: Role Administrator granted to group ops $ grant
-                    user.cfg $ acl:1:/vms:b@pve:NoAccess: $ '' $ Permission on /vms: Role NoAccess revoked from b@pve $ removal
+                    user.cfg $ acl:1:/vms:b@pve:NoAccess: $ '' $ Permission on /vms: Role NoAccess revoked from b@pve $ grant
                     datacenter.cfg $ http_proxy: http://a $ http_proxy: http://b $ Datacenter Options: HTTP proxy: http://a -> http://b $ ''
                     priv/shadow.cfg $ b:x: $ b:y: $ User b@pve: Password changed $ secret
                     """)
@@ -293,7 +293,7 @@ class TabReadingTest {
     }
 
     private List<Row> rows(TabUser user, String search) throws IOException {
-        TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 0, search, List.of());
+        TabQuery query = new TabQuery(0, "", "", "", 0, 0, 0, false, 0, search, List.of(), false);
         return history.tab().changes(user, query).changes();
     }
 }

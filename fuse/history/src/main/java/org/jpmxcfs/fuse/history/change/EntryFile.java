@@ -35,6 +35,8 @@ public enum EntryFile {
     SSH_KEYS("priv/authorized_keys", ObjectKind.FILE),
     MEMBERS(CorosyncConf.PATH, ObjectKind.NODE);
 
+    static final String SECOND_FACTOR = "second factor";
+
     private static final Pattern PASSWORD = Pattern.compile("(?m)^([^\\s:#]+):([^\\s:]+):");
     private static final Pattern TOKEN = Pattern.compile("(?m)^([^\\s#]+@\\S+!\\S+) (\\S+)$");
 
@@ -157,7 +159,7 @@ public enum EntryFile {
         return switch (this) {
             case PASSWORDS -> new Event.PasswordChanged(effect);
             case TOKENS, NOTIFICATION_TARGETS -> new Event.SecretChanged(FileEvents.SECRET, effect);
-            case SECOND_FACTORS -> new Event.SecretChanged("second factor", effect);
+            case SECOND_FACTORS -> new Event.SecretChanged(SECOND_FACTOR, effect);
             case SSH_KEYS -> new Event.SecretChanged("SSH key", effect, SshKey.ofEntry(entry));
             case MEMBERS ->
                     effect == Effect.REMOVED ? new Event.NodeLeft() : new Event.NodeJoined();

@@ -32,7 +32,11 @@ public record SettingRow(
     /** Ends the name of a row for all settings that begin alike. */
     static final String ANY = "*";
 
-    private static final Set<String> ATTRIBUTES = Set.of("mask", "needs", "unless");
+    private static final Set<String> ATTRIBUTES =
+            Set.of("mask", "needs", "unless", "weak", "weak-option");
+
+    /** In a list of weak values, stands for a setting or option that is absent. */
+    private static final String UNSET = "unset";
 
     /** The default for settings that have no row. */
     static final SettingRow UNKNOWN = parse(Set.of(), List.of(ANY, "text", "shell"));
@@ -165,6 +169,17 @@ public record SettingRow(
     /** The setting that a request to the API has to send along with this one. */
     public Optional<String> needs() {
         return Optional.ofNullable(attributes.get("needs"));
+    }
+
+    /** The option inside the value that {@link #isWeak} is about; empty for the whole value. */
+    public Optional<String> protectiveOption() {
+        return Optional.ofNullable(attributes.get("weak-option"));
+    }
+
+    /** Whether a value, or its absence, turns off the protection that this setting gives. */
+    public boolean isWeak(Optional<String> value) {
+        String weak = attributes.get("weak");
+        return weak != null && List.of(weak.split(",", -1)).contains(value.orElse(UNSET));
     }
 
     /** Whether the API accepts a value from root@pam only. */

@@ -21,6 +21,10 @@ import java.util.Map;
  *   mask=PART   the part of the value that is secret; see SecretSettings
  *   needs=NAME  the setting that a request has to send along with this one
  *   unless=LIST the words in a value that lift root-only
+ *   weak=LIST   the values that turn a protection off; "unset" if its absence does. A change
+ *               to one of them from another value is marked as weakened protection
+ *   weak-option=NAME
+ *               the option inside the value that weak= is about
  *   -> TARGET [in PLACE] [else ACTION]
  *               what the value names, where if it is not a list of names, and what happens
  *               when all of that is gone (by default nothing); see Reference. Not for
@@ -48,12 +52,12 @@ final class SettingTable {
             memory                      text             all     integer
             meta                        text             tab     generated
             nameserver                  text             all
-            net[n]                      options:model    all     device
+            net[n]                      options:model    all     device weak-option=firewall weak=0,unset
             node                        text             all
             onboot                      boolean          all
             ostype                      text             all
             parent                      text             all     state routine
-            protection                  boolean          all
+            protection                  boolean          all     weak=0,unset
             searchdomain                text             all
             snapstate                   text             all     state routine
             snaptime                    text             all
@@ -86,7 +90,7 @@ final class SettingTable {
             hostpci[n]                  options:host     all     device root-only unless=mapping -> mapping in option:mapping
             hotplug                     text             all
             hugepages                   text             all
-            ide[n]                      options:file     all     disk sorted -> storage in volumes
+            ide[n]                      options:file     all     disk sorted weak-option=backup weak=0 -> storage in volumes
             intel-tdx                   text             tab
             ipconfig[n]                 options          all
             ivshmem                     text             tab
@@ -106,8 +110,8 @@ final class SettingTable {
             running-nets-host-mtu       text             shell   state
             runningcpu                  text             shell   state
             runningmachine              text             shell   state
-            sata[n]                     options:file     all     disk sorted -> storage in volumes
-            scsi[n]                     options:file     all     disk sorted -> storage in volumes
+            sata[n]                     options:file     all     disk sorted weak-option=backup weak=0 -> storage in volumes
+            scsi[n]                     options:file     all     disk sorted weak-option=backup weak=0 -> storage in volumes
             scsihw                      text             all
             serial[n]                   options          all     device root-only unless=socket
             shares                      text             all     integer
@@ -123,7 +127,7 @@ final class SettingTable {
             usb[n]                      options:host     all     device root-only unless=mapping,spice -> mapping in option:mapping
             vcpus                       text             all     integer
             vga                         options:type     all
-            virtio[n]                   options:file     all     disk sorted -> storage in volumes
+            virtio[n]                   options:file     all     disk sorted weak-option=backup weak=0 -> storage in volumes
             virtiofs[n]                 options:dirid    all     device -> mapping in option:dirid
             vmgenid                     text             tab     generated
             vmstate                     text             all     state -> storage in volumes
@@ -138,19 +142,32 @@ final class SettingTable {
             entrypoint                  text             tab
             features                    options          all
             hostname                    text             all     free-text
-            mp[n]                       options:volume   all     disk -> storage in volumes
+            mp[n]                       options:volume   all     disk weak-option=backup weak=0,unset -> storage in volumes
             rootfs                      options:volume   all     disk -> storage in volumes
             swap                        text             all     integer
             timezone                    text             all
             tty                         text             all     integer
-            unprivileged                boolean          all
+            unprivileged                boolean          all     weak=0,unset
 
             [firewall node-firewall guest-firewall]
             *                           text             all     place
             comment                     text             tab     free-text
             lines                       lines            shell
             members                     line-set         all
+            policy_forward              text             all     place weak=ACCEPT,unset
+            policy_in                   text             all     place weak=ACCEPT
+            policy_out                  text             all     place weak=ACCEPT,unset
             rules                       lines            all
+
+            [firewall guest-firewall]
+            enable                      text             all     place weak=0,unset
+
+            [node-firewall]
+            enable                      text             all     place weak=0
+
+            [guest-firewall]
+            ipfilter                    text             all     place weak=0,unset
+            macfilter                   text             all     place weak=0
 
             [datacenter]
             bwlimit                     text             all
@@ -196,12 +213,12 @@ final class SettingTable {
             enable                      boolean          all     availability
             expire                      text             all     availability
             firstname                   text             tab     free-text escaped
-            keys                        text             shell   mask=keys
+            keys                        text             shell   mask=keys weak=unset
             lastname                    text             tab     free-text escaped
 
             [token]
             expire                      text             all     availability
-            privsep                     boolean          all
+            privsep                     boolean          all     weak=0,unset
 
             [group]
             users                       set              all     -> user else empty-list
@@ -246,7 +263,7 @@ final class SettingTable {
             restricted                  boolean          all     availability
 
             [replication]
-            disable                     boolean          all
+            disable                     boolean          all     weak=1
             rate                        text             all     decimal
             remove_job                  text             tab
             schedule                    text             all
@@ -259,7 +276,7 @@ final class SettingTable {
             compress                    text             all
             dumpdir                     text             tab
             enable-new                  boolean          tab
-            enabled                     boolean          all
+            enabled                     boolean          all     weak=0
             vmid                        set              all     never-empty -> guest else remove-section
             exclude                     set              all     -> guest else remove-place
             exclude-path                lines            tab
@@ -312,7 +329,7 @@ final class SettingTable {
             datastore                   text             all     place
             disable                     boolean          all     availability adjustable
             domain                      text             tab
-            encryption-key              text             secret
+            encryption-key              text             secret  weak=unset
             export                      text             all     place
             fast-io-fail-tmo            text             tab
             fingerprint                 text             tab
@@ -351,7 +368,7 @@ final class SettingTable {
             server2                     text             all     place
             share                       text             all     place
             shared                      boolean          all     availability adjustable
-            skip-cert-verification      boolean          tab
+            skip-cert-verification      boolean          tab     weak=1
             smbversion                  text             tab
             snapshot-as-volume-chain    boolean          tab     availability
             sparse                      boolean          all
@@ -479,16 +496,16 @@ final class SettingTable {
             sslversion                  text             tab
             sync-defaults-options       text             tab
             sync_attributes             text             tab
-            tfa                         text             tab
+            tfa                         text             tab     weak=unset
             user_attr                   text             tab
             user_classes                text             tab
             username-claim              text             tab
-            verify                      boolean          tab
+            verify                      boolean          tab     weak=0,unset
 
             [notification]
             author                      text             tab
             body                        text             secret
-            disable                     boolean          all     availability
+            disable                     boolean          all     availability weak=1,true
             expression                  text             tab     -> node in expression else remove-section
             from-address                text             tab
             header                      lines            shell   mask=header
