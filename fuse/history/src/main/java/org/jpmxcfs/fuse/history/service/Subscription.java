@@ -16,6 +16,7 @@ import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.past.Moment;
+import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.log.model.Author;
 
 /**
@@ -25,7 +26,8 @@ import org.jpmxcfs.log.model.Author;
  * not known yet. A change that has locked a guest for a task is <i>held</i> instead: later changes
  * pass it, and it is delivered when the task has ended. So a destruction that takes a minute to
  * free its disks is one change, and delays no other. A task that pauses without such a lock is
- * delivered again when it continues, with the same first index and a later number.
+ * delivered again when it continues, with the same first index and a later number. A change of the
+ * API that still lacks its user or client is held, too, for as long as they may be named.
  *
  * <p>There is one rule for a slow subscriber: nothing is buffered for it. It keeps a {@link
  * Position}, the changes wait in the view, and a {@link Gap} names what retention has deleted
@@ -37,8 +39,10 @@ public final class Subscription {
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(HistoryView.PAUSE_SECONDS_MAX);
 
-    /** The user of an API worker, or another node's author, follows within seconds, or never. */
+    /** Authors mostly follow within this time, so later changes wait for it and stay in order. */
     private static final long USER_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
+
+    private static final long NAMED_MILLIS_MAX = RequestUsers.NAMED_WITHIN.toMillis();
 
     /** A failed task leaves its lock behind. */
     private static final long HELD_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
@@ -47,7 +51,7 @@ public final class Subscription {
      * How far a subscriber has got.
      *
      * @param index all changes up to this entry were delivered, except the held ones
-     * @param held the numbers of the changes that wait for the end of their task
+     * @param held the numbers of the changes that wait for the end of their task, or for their user
      */
     public record Position(long index, List<Long> held) {
         public Position {
@@ -93,10 +97,8 @@ public final class Subscription {
      * @param lastIndex the newest entry of the journal
      */
     public Batch poll(HistoryReader history, Position from, long lastIndex) throws IOException {
+        observe(lastIndex);
         long now = nanoTime.getAsLong();
-        if (sightings.isEmpty() || sightings.getLast().lastIndex() != lastIndex) {
-            sightings.add(new Sighting(now, lastIndex));
-        }
         long pausedIndex = indexSeenBefore(now - PAUSE_NANOS);
         long namedIndex = indexSeenBefore(now - USER_NANOS_MAX);
         while (sightings.getFirst().lastIndex() < namedIndex) {
@@ -105,7 +107,14 @@ public final class Subscription {
         return read(history, from, pausedIndex, namedIndex);
     }
 
-    /** As {@link #poll}, for a subscriber that stops: it waits for no pause and no user. */
+    /** Notes the journal's end, so that pauses count while a subscriber does not poll. */
+    public void observe(long lastIndex) {
+        if (sightings.isEmpty() || sightings.getLast().lastIndex() != lastIndex) {
+            sightings.add(new Sighting(nanoTime.getAsLong(), lastIndex));
+        }
+    }
+
+    /** As {@link #poll}, for a subscriber that stops: only held changes wait. */
     public Batch drain(HistoryReader history, Position from, long lastIndex) throws IOException {
         return read(history, from, lastIndex, lastIndex);
     }
@@ -204,20 +213,27 @@ public final class Subscription {
         }
 
         private boolean isIncomplete(ChangeHead head) {
+            return !head.by().isKnown() || awaitsRequest(head);
+        }
+
+        private boolean awaitsRequest(ChangeHead head) {
             Author by = head.by();
-            return !by.isKnown()
-                    || by.awaitsUser()
-                    || (by.isApiWorker() && head.client().isEmpty());
+            return by.awaitsUser() || (by.isApiWorker() && head.client().isEmpty());
         }
 
         /** A change from a clock that is far ahead is not held: its time might never be over. */
         private boolean mustHold(Change change) throws IOException {
             long timeMillis = change.head().timeMillis();
-            if (Math.abs(clock.millis() - timeMillis) >= HELD_MILLIS_MAX
-                    || !view.isUnfinished(change)) {
+            long ageMillis = Math.abs(clock.millis() - timeMillis);
+            long limitMillis;
+            if (ageMillis < HELD_MILLIS_MAX && view.isUnfinished(change)) {
+                limitMillis = HELD_MILLIS_MAX;
+            } else if (ageMillis < NAMED_MILLIS_MAX && awaitsRequest(change.head())) {
+                limitMillis = NAMED_MILLIS_MAX;
+            } else {
                 return false;
             }
-            heldUntilMillis = Math.min(heldUntilMillis, timeMillis + HELD_MILLIS_MAX);
+            heldUntilMillis = Math.min(heldUntilMillis, timeMillis + limitMillis);
             return true;
         }
 

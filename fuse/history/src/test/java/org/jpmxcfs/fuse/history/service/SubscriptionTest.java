@@ -96,18 +96,13 @@ class SubscriptionTest {
     }
 
     @Test
-    void shouldWaitForTheUserOfARequestButNotForEver() throws IOException {
+    void shouldWaitForTheUserOfARequest() throws IOException {
         Author worker = ClusterStory.worker("", "");
         long first = story.lastIndex() + 1;
         long last = story.later(worker).edit(DB, "512", "1024").lastIndex();
         assertEquals(List.of(), authorsAfter(3));
         story.name(first, last, "alice@pve", "192.0.2.9");
         assertEquals(List.of("alice@pve"), authorsAfter(0));
-
-        story.later(worker).edit(DB, "1024", "2048");
-
-        assertEquals(List.of(), authorsAfter(3));
-        assertEquals(List.of("API"), authorsAfter(1));
     }
 
     @Test
@@ -116,6 +111,27 @@ class SubscriptionTest {
 
         assertEquals(List.of(), authorsAfter(3));
         assertEquals(List.of("alice@pve"), authorsAfter(1));
+    }
+
+    @Test
+    void shouldHoldOnlyTheChangeOfAFailedRequestUntilItsUserIsNamed() throws IOException {
+        long first = story.lastIndex() + 1;
+        long last = story.at(now).by(ClusterStory.worker("", "")).edit(DB, "512", "1").lastIndex();
+        story.by(ClusterStory.VIM).save("notes.txt", "text");
+        assertEquals(List.of("file notes.txt: created"), linesAfter(4));
+        assertEquals(List.of(), linesAfter(7));
+
+        story.name(first, last, "alice@pve", "192.0.2.9");
+
+        assertEquals(List.of("alice@pve"), authorsAfter(2));
+    }
+
+    @Test
+    void shouldReleaseAChangeOfTheApiWhenNoUserCanBeNamedAnyMore() throws IOException {
+        story.at(now).by(ClusterStory.worker("", "")).edit(DB, "512", "1");
+
+        assertEquals(List.of(), authorsAfter(14));
+        assertEquals(List.of("API"), authorsAfter(2));
     }
 
     @Test

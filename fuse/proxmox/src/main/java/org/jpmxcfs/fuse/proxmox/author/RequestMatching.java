@@ -48,7 +48,7 @@ final class RequestMatching {
     private static final long JOINED_ACROSS_MILLIS_MAX = 250;
 
     /** An older save is not named, because the requests before it are forgotten. */
-    private static final long DECIDED_SECONDS_MAX = REQUEST_SECONDS_MAX + 5;
+    static final long DECIDED_SECONDS_MAX = REQUEST_SECONDS_MAX + 5;
 
     /** Then a save or request has no bearing on any decision. */
     static final long KEPT_SECONDS = ABANDONED_SECONDS_MAX + DECIDED_SECONDS_MAX;

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.proxmox.author;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,10 @@ public final class RequestUsers implements AutoCloseable {
     public static final Path ACCESS_LOG = Path.of("/var/log/pveproxy/access.log");
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestUsers.class);
+
+    /** The user of a change is named within this time, or never. A failed request takes longest. */
+    public static final Duration NAMED_WITHIN =
+            Duration.ofSeconds(RequestMatching.DECIDED_SECONDS_MAX);
 
     /** The time between two reads of the log. */
     public static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

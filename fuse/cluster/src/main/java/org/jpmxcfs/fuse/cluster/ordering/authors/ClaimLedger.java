@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.proxmox.author.RequestUsers;
 import org.jpmxcfs.fuse.status.AuthorStatus.State;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
@@ -31,7 +32,7 @@ import org.jpmxcfs.materializer.tree.Tree;
  */
 public final class ClaimLedger {
     /** The user of an API request is named within this time, or never. */
-    static final long CLAIM_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+    static final long CLAIM_NANOS_MAX = RequestUsers.NAMED_WITHIN.toNanos();
 
     /** Each report is sent whole, so one with few recent claims should be small. */
     private static final long KEPT_SECONDS = TimeUnit.HOURS.toSeconds(1);
