@@ -5,19 +5,29 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.control.Handlers;
 import org.jpmxcfs.fuse.control.LinkRequests;
 import org.jpmxcfs.fuse.control.LinkRequests.Role;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.files.SequencedFiles;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
 import org.jpmxcfs.fuse.history.git.baseline.BaselineMonitor;
+import org.jpmxcfs.fuse.history.mail.AlertMail;
 import org.jpmxcfs.fuse.history.mail.DailyMail;
+import org.jpmxcfs.fuse.history.mail.Sendmail;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.Subscription;
+import org.jpmxcfs.fuse.history.syslog.ActionKind;
 import org.jpmxcfs.fuse.history.syslog.ChangeReporter;
 import org.jpmxcfs.fuse.history.undo.UndoPlan;
 import org.jpmxcfs.fuse.history.view.JournalFollower;
@@ -51,6 +61,7 @@ final class HistoryServices {
     private final Optional<BaselineMonitor> baseline;
     private final Optional<ChangeReporter> reporter;
     private final Optional<DailyMail> mail;
+    private final Optional<AlertMail> alerts;
     private final Optional<WebUi> web;
 
     private volatile Optional<NodeStatus.Baseline> baselineStatus = Optional.empty();
@@ -80,6 +91,7 @@ final class HistoryServices {
         reporter = options.syslog().isEmpty() ? Optional.empty() : Optional.of(reporter());
         MailSource source = new MailSource(settings, daemon, history, tree, findings);
         mail = given(options.dailyMail()).map(LocalTime::parse).map(source::mailAt);
+        alerts = options.alert().isEmpty() ? Optional.empty() : Optional.of(alertMail());
         web = options.webAddress().isEmpty() ? Optional.empty() : Optional.of(webUi());
 
         addHandlers(host);
@@ -96,16 +108,38 @@ final class HistoryServices {
         return Optional.of(option).filter(value -> !value.isEmpty());
     }
 
+    /** The constants that the daemon has named; it cannot know their types. */
+    private static <E> Set<E> named(E[] constants, Function<E, String> label, List<String> labels) {
+        return Stream.of(constants)
+                .filter(constant -> labels.contains(label.apply(constant)))
+                .collect(Collectors.toSet());
+    }
+
     private ChangeReporter reporter() throws IOException {
         return new ChangeReporter(
                 settings.nodeName(),
                 settings.role() == Role.OBSERVER,
                 Path.of(settings.options().syslog()),
+                named(ActionKind.values(), ActionKind::label, settings.options().syslogActions()),
                 history,
                 daemon::appliedIndex,
                 daemon::hasLastingChangeAfter,
                 settings.startIndex(),
                 new Subscription());
+    }
+
+    private AlertMail alertMail() throws IOException {
+        return new AlertMail(
+                named(ChangeMark.values(), ChangeMark::label, settings.options().alert()),
+                new AlertMail.Source(
+                        settings.nodeName(),
+                        history,
+                        daemon::appliedIndex,
+                        daemon::hasLastingChangeAfter,
+                        settings.startIndex()),
+                new Subscription(),
+                Clock.system(ZoneId.systemDefault()),
+                Sendmail.OF_SYSTEM);
     }
 
     private WebUi webUi() throws IOException {
@@ -206,6 +240,7 @@ final class HistoryServices {
         history.start();
         reporter.ifPresent(ChangeReporter::start);
         mail.ifPresent(DailyMail::start);
+        alerts.ifPresent(AlertMail::start);
         web.ifPresent(served -> served.server().start());
         if (place.equals(PLACE_OF_SYSTEM)) {
             tabWatch.start();
@@ -224,7 +259,8 @@ final class HistoryServices {
                 baselineStatus.orElse(null),
                 reporter.map(ChangeReporter::status).orElse(null),
                 web.map(served -> served.server().status()).orElse(null),
-                mail.map(DailyMail::status).orElse(null));
+                mail.map(DailyMail::status).orElse(null),
+                alerts.map(AlertMail::status).orElse(null));
     }
 
     /** Finishes what would otherwise be late or repeated. The daemon kills the rest. */
@@ -232,6 +268,7 @@ final class HistoryServices {
         web.ifPresent(served -> served.server().close());
         reporter.ifPresent(ChangeReporter::close);
         mail.ifPresent(DailyMail::close);
+        alerts.ifPresent(AlertMail::close);
         history.close();
     }
 }

@@ -128,6 +128,7 @@ final class ServedNode implements AutoCloseable {
                 null,
                 null,
                 null,
+                null,
                 OrderStatus.alone(OrderStatus.Mode.LOCAL));
     }
 

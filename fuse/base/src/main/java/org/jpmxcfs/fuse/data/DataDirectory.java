@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.data;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.DatedCopy;
@@ -58,7 +59,15 @@ public record DataDirectory(Path path) {
 
     /** What follows a switch between observer and service. The journal is last. */
     List<Path> historyFiles() {
-        return List.of(base(), syslogPosition(), dailyMail(), historyLimits(), journal());
+        List<Path> files = new ArrayList<>(List.of(base(), dailyMail(), historyLimits()));
+        files.addAll(reportPositions());
+        files.add(journal());
+        return files;
+    }
+
+    /** The files that say how far the journal was reported. */
+    List<Path> reportPositions() {
+        return List.of(syslogPosition(), syslogActionsPosition(), alertPosition());
     }
 
     Path node() {
@@ -123,6 +132,16 @@ public record DataDirectory(Path path) {
 
     public Path syslogPosition() {
         return path.resolve("syslog-position");
+    }
+
+    /** How far tasks and logins were sent to the log server. */
+    public Path syslogActionsPosition() {
+        return path.resolve("syslog-actions-position");
+    }
+
+    /** How far changes were examined for alerts. */
+    public Path alertPosition() {
+        return path.resolve("alert-position");
     }
 
     /** What the daily mail of an observer has reported. */

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jpmxcfs.fuse.machine.SyslogPosition;
+import org.jpmxcfs.fuse.machine.ReportPosition;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
@@ -61,7 +61,9 @@ record StorageOpening(
         try {
             // What is recorded of a lost entry must not apply to the next entry with its index.
             new HistoryIndexer(data.journal(), data.base()).dropAfter(journal.lastIndex());
-            SyslogPosition.rewind(data.syslogPosition(), journal.lastIndex());
+            for (Path position : data.reportPositions()) {
+                ReportPosition.rewind(position, journal.lastIndex());
+            }
             long finalIndex = settle(journal, store.position().appliedIndex());
             MaterializerConfig config =
                     MaterializerConfig.withFlushDelay((int) settings.flushDelay().toMillis());

@@ -21,6 +21,7 @@ import java.util.List;
  * @param metrics the server of {@code --metrics}; null without that option
  * @param socket the socket for commands; null for a past state
  * @param mail the mail of {@code --daily-mail}; null without that option
+ * @param alert the mails of {@code --alert}; null without that option
  * @param historyProcess the process beside the daemon; null for a past state
  * @param order the engine that orders changes, and its state
  */
@@ -40,6 +41,7 @@ public record NodeStatus(
         Server metrics,
         Server socket,
         Mail mail,
+        Alert alert,
         HistoryProcess historyProcess,
         @JsonUnwrapped OrderStatus order) {
     private static final double DAY_MILLIS = Duration.ofDays(1).toMillis();
@@ -188,6 +190,15 @@ public record NodeStatus(
     public record Mail(String time, String trouble) {}
 
     /**
+     * The alerts about marked changes.
+     *
+     * @param kinds the marks that cause one
+     * @param pending whether changes are still to be examined or mailed
+     * @param trouble why alerts cannot be sent; empty if they can
+     */
+    public record Alert(List<String> kinds, boolean pending, String trouble) {}
+
+    /**
      * The process that serves the history, the web UI, the tab, syslog and mail.
      *
      * @param processId 0 while it does not run; it starts some seconds after the daemon
@@ -245,6 +256,7 @@ public record NodeStatus(
         add(notes, "", historyProcess == null ? null : historyProcess.trouble);
         add(notes, "", audit == null ? null : audit.trouble);
         add(notes, "", mail == null ? null : mail.trouble);
+        add(notes, "", alert == null ? null : alert.trouble);
         add(notes, "", web == null ? null : web.trouble);
         add(notes, "", metrics == null ? null : metrics.trouble);
         add(notes, "commands cannot reach the daemon: ", socket == null ? null : socket.trouble);

@@ -237,6 +237,7 @@ class NodeStatusTest {
                 null,
                 null,
                 null,
+                null,
                 order);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jpmxcfs.fuse.status.ChangeTimes;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.model.Author;
@@ -51,9 +52,26 @@ public final class LinkRequests {
         WITHOUT_MOUNT
     }
 
-    /** The daemon's options for the history process. Each is empty if it was not given. */
+    /**
+     * The daemon's options for the history process. Each is empty if it was not given.
+     *
+     * @param syslogActions what syslog gets besides changes: {@code tasks}, {@code logins}
+     * @param alert the labels of the marks that cause an alert
+     */
     public record Options(
-            String webAddress, int webPort, String baseline, String syslog, String dailyMail) {}
+            String webAddress,
+            int webPort,
+            String baseline,
+            String syslog,
+            String dailyMail,
+            List<String> syslogActions,
+            List<String> alert) {
+        /** An older daemon sends no lists. */
+        public Options {
+            syslogActions = Objects.requireNonNullElse(syslogActions, List.of());
+            alert = Objects.requireNonNullElse(alert, List.of());
+        }
+    }
 
     /**
      * Asks for the state of the history process, which also proves that it works.
@@ -77,7 +95,8 @@ public final class LinkRequests {
             NodeStatus.Baseline baseline,
             NodeStatus.Audit audit,
             NodeStatus.Server web,
-            NodeStatus.Mail mail) {}
+            NodeStatus.Mail mail,
+            NodeStatus.Alert alert) {}
 
     /**
      * Asks for the findings of {@code check} in the present tree.

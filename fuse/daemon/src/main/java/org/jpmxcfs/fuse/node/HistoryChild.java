@@ -15,6 +15,7 @@ import org.jpmxcfs.fuse.control.LinkRequests.Checked;
 import org.jpmxcfs.fuse.control.LinkRequests.Report;
 import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.machine.logging.LogSetup;
+import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,9 +116,14 @@ final class HistoryChild {
         return probe(wait)
                         .filter(now -> now.viewTrouble().isEmpty() && now.tabTrouble().isEmpty())
                         .filter(now -> now.mail() == null || now.mail().trouble().isEmpty())
+                        .filter(now -> now.alert() == null || isDone(now.alert()))
                         .isPresent()
                 && silenceNanos() == 0
                 && checked.pendingNanos() == 0;
+    }
+
+    private static boolean isDone(NodeStatus.Alert alert) {
+        return !alert.pending() && alert.trouble().isEmpty();
     }
 
     /** Asks for a check, and returns the newest result after {@code wait} at most. */

@@ -58,11 +58,16 @@ final class HistoryDemand {
      */
     boolean look(boolean isRunning) {
         long index = appliedIndex.getAsLong();
-        if (hasLastingChangeAfter.test(seenIndex) || index - seenIndex > BACKLOG_MAX) {
+        if (hasNewChange() || index - seenIndex > BACKLOG_MAX) {
             seenIndex = index;
             return true;
         }
         return mailTime.filter(this::isDue).isPresent() || (!isRunning && !renewAnnouncement());
+    }
+
+    /** Whether a lasting change has come since the last {@link #look}. It does no I/O. */
+    boolean hasNewChange() {
+        return hasLastingChangeAfter.test(seenIndex);
     }
 
     private boolean isDue(LocalTime time) {

@@ -31,6 +31,9 @@ final class HistoryGateway implements AutoCloseable {
     /** A start costs seconds of processor time, which a daemon that ends soon is spared. */
     private static final Duration START_AFTER = Duration.ofSeconds(20);
 
+    /** With alerts, a change starts the process within this time. */
+    private static final Duration ALERT_START_WITHIN = Duration.ofSeconds(2);
+
     /** For a start on a busy machine. */
     private static final Duration READY_WITHIN = Duration.ofSeconds(30);
 
@@ -75,6 +78,10 @@ final class HistoryGateway implements AutoCloseable {
                 new HistorySupervisor(
                         changed -> HistoryChild.start(command(), begin, forChild, changed),
                         isRunning -> hasWork(demand, isRunning),
+                        hasAlerts()
+                                ? new HistorySupervisor.Urgency(
+                                        demand::hasNewChange, ALERT_START_WITHIN)
+                                : HistorySupervisor.Urgency.NONE,
                         HistorySupervisor.Times.USUAL);
         checks = new CheckResults(supervisor);
     }
@@ -100,7 +107,9 @@ final class HistoryGateway implements AutoCloseable {
                 wanted.web().map(InetSocketAddress::getPort).orElse(0),
                 wanted.baseline().map(Path::toAbsolutePath).map(Path::toString).orElse(""),
                 wanted.syslog().map(Path::toAbsolutePath).map(Path::toString).orElse(""),
-                wanted.dailyMail().map(LocalTime::toString).orElse(""));
+                wanted.dailyMail().map(LocalTime::toString).orElse(""),
+                wanted.syslogActions(),
+                wanted.alert());
     }
 
     /**
@@ -124,7 +133,11 @@ final class HistoryGateway implements AutoCloseable {
     }
 
     void start() {
-        supervisor.startAfter(isAlwaysNeeded() ? Duration.ZERO : START_AFTER);
+        supervisor.startAfter(isAlwaysNeeded() || hasAlerts() ? Duration.ZERO : START_AFTER);
+    }
+
+    private boolean hasAlerts() {
+        return !config.services().alert().isEmpty();
     }
 
     private boolean isAlwaysNeeded() {
@@ -219,7 +232,10 @@ final class HistoryGateway implements AutoCloseable {
                 wanted.web().map(address -> new NodeStatus.Server("", trouble)).orElse(null),
                 wanted.dailyMail()
                         .map(time -> new NodeStatus.Mail(time.toString(), trouble))
-                        .orElse(null));
+                        .orElse(null),
+                hasAlerts()
+                        ? new NodeStatus.Alert(wanted.alert(), !trouble.isEmpty(), trouble)
+                        : null);
     }
 
     CheckResults checks() {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jpmxcfs.fuse.control.StartingException;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -67,6 +68,11 @@ final class HistorySupervisor implements AutoCloseable {
         boolean look(boolean isRunning);
     }
 
+    /** Work that does not wait for the next look: a cheap test, and how often it is made. */
+    record Urgency(BooleanSupplier hasWork, Duration testEvery) {
+        static final Urgency NONE = new Urgency(() -> false, Duration.ofDays(1));
+    }
+
     /** Starts a process. */
     @FunctionalInterface
     interface Starter {
@@ -80,6 +86,7 @@ final class HistorySupervisor implements AutoCloseable {
 
     private final Starter starter;
     private final Demand demand;
+    private final Urgency urgency;
     private final Times times;
     private final BackgroundTask task;
 
@@ -97,9 +104,10 @@ final class HistorySupervisor implements AutoCloseable {
     private long probeNanos; // when the next probe is due
     private long lookNanos = System.nanoTime(); // the same for the next look
 
-    HistorySupervisor(Starter starter, Demand demand, Times times) {
+    HistorySupervisor(Starter starter, Demand demand, Urgency urgency, Times times) {
         this.starter = starter;
         this.demand = demand;
+        this.urgency = urgency;
         this.times = times;
         this.pause = times.firstPause();
         this.task =
@@ -137,14 +145,15 @@ final class HistorySupervisor implements AutoCloseable {
         if (isStopping) {
             return BackgroundTask.UNTIL_WOKEN;
         }
-        if (System.nanoTime() - lookNanos >= 0) {
+        if (System.nanoTime() - lookNanos >= 0 || urgency.hasWork().getAsBoolean()) {
             lookNanos = System.nanoTime() + times.lookEvery().toNanos();
             if (demand.look(child.isPresent())) {
                 keepFor(times.keptAfterWork());
             }
         }
         long nextNanos = child.isPresent() ? watch(child.get()) : startIfDue();
-        return Math.max(0, Math.min(nextNanos, lookNanos - System.nanoTime()));
+        long testNanos = Math.min(lookNanos - System.nanoTime(), urgency.testEvery().toNanos());
+        return Math.max(0, Math.min(nextNanos, testNanos));
     }
 
     private long watch(HistoryChild running) {

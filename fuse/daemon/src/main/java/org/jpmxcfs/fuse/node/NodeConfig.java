@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.node;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.LocalTime;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -62,13 +63,17 @@ public record NodeConfig(
      *     for none
      * @param syslog socket of the log server that changes are reported to; empty for none
      * @param dailyMail the time of the daily mail to root; empty for none
+     * @param syslogActions what the log server gets besides changes: {@code tasks}, {@code logins}
+     * @param alert the labels of the marks about which root is mailed; empty for no alerts
      */
     public record Services(
             Optional<InetSocketAddress> metrics,
             Optional<InetSocketAddress> web,
             Optional<Path> baseline,
             Optional<Path> syslog,
-            Optional<LocalTime> dailyMail) {
+            Optional<LocalTime> dailyMail,
+            List<String> syslogActions,
+            List<String> alert) {
         /** Whether the times of changes are recorded. */
         boolean isMeasured() {
             return metrics.isPresent() || web.isPresent();

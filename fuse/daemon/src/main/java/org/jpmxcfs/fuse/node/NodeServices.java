@@ -428,6 +428,7 @@ final class NodeServices extends NodePart {
                 metrics.map(RetriedServer::status).orElse(null),
                 control.status(),
                 report.mail(),
+                report.alert(),
                 history.status(),
                 engine.ordering().status());
     }

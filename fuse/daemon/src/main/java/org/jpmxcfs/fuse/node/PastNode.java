@@ -69,6 +69,7 @@ public final class PastNode {
                 null,
                 null,
                 null,
+                null,
                 OrderStatus.alone(OrderStatus.Mode.PAST));
     }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jpmxcfs.fuse.control.Handlers;
@@ -53,6 +54,7 @@ class CheckResultsTest {
                 new HistorySupervisor(
                         this::start,
                         isRunning -> lookCount.incrementAndGet() < 0,
+                        HistorySupervisor.Urgency.NONE,
                         new HistorySupervisor.Times(
                                 NEVER, NEVER, NEVER, NEVER, NEVER, MOMENT, MOMENT, A_WHILE));
         supervisor.startAfter(Duration.ZERO);
@@ -99,7 +101,8 @@ class CheckResultsTest {
 
     private HistoryChild start(Runnable changed) throws IOException {
         startCount.incrementAndGet();
-        LinkRequests.Options options = new LinkRequests.Options("", 0, "", "", "");
+        LinkRequests.Options options =
+                new LinkRequests.Options("", 0, "", "", "", List.of(), List.of());
         LinkRequests.Begin begin =
                 new LinkRequests.Begin(
                         "node1", "/data", "/mnt", LinkRequests.Role.NODE, 0, false, false, options);

@@ -23,14 +23,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The supervision of real processes: shell scripts that behave as a history process must not. */
 class HistorySupervisorTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
+    private static final String IDLE = "'viewTrouble':''";
     private static final Duration MOMENT = Duration.ofMillis(20);
     private static final HistorySupervisor.Times BRIEF =
             new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER, MOMENT, MOMENT, NEVER);
+
+    private static final HistorySupervisor.Times RARE_LOOKS =
+            new HistorySupervisor.Times(NEVER, NEVER, NEVER, NEVER, NEVER, NEVER, MOMENT, NEVER);
 
     /** Answers the first request, and no other. */
     private static final String FREEZES =
@@ -42,6 +47,7 @@ class HistorySupervisorTest {
     private final List<Long> startNanos = new CopyOnWriteArrayList<>();
     private final List<Long> processIds = new CopyOnWriteArrayList<>();
     private final AtomicBoolean hasWork = new AtomicBoolean();
+    private final AtomicBoolean isUrgent = new AtomicBoolean();
     private final AtomicInteger looks = new AtomicInteger();
 
     @AutoClose private HistorySupervisor supervisor;
@@ -119,7 +125,7 @@ class HistorySupervisorTest {
 
     @Test
     void shouldEndAnIdleProcessAndStartAnotherForWorkOrARequest() throws IOException {
-        supervise(answering(""), BRIEF, Duration.ZERO);
+        supervise(answering(IDLE), BRIEF, Duration.ZERO);
 
         for (int count = 1; count <= 2; count++) {
             int wanted = count;
@@ -134,8 +140,24 @@ class HistorySupervisorTest {
     }
 
     @Test
-    void shouldKeepAProcessWhoseViewIsBehind() {
-        supervise(answering("it is behind"), BRIEF, Duration.ZERO);
+    void shouldStartForUrgentWorkBeforeTheNextLook() {
+        supervise(answering(IDLE), RARE_LOOKS, Duration.ZERO);
+        Until.holds("the first look", () -> looks.get() == 1);
+
+        isUrgent.set(true);
+
+        Until.holds("a start", () -> !processIds.isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'viewTrouble':'it is behind'",
+                IDLE + ",'alert':{'kinds':[],'pending':true,'trouble':''}",
+                IDLE + ",'alert':{'kinds':[],'pending':false,'trouble':'no sendmail'}"
+            })
+    void shouldKeepAProcessThatHasSomethingToFinish(String fields) {
+        supervise(answering(fields), BRIEF, Duration.ZERO);
         hasWork.set(true);
         Until.holds("a start", () -> supervisor.ready().isPresent());
 
@@ -145,13 +167,13 @@ class HistorySupervisorTest {
         assertEquals(processIds.get(0), supervisor.status().processId());
     }
 
-    /** Answers each request with a report. */
-    private static String answering(String viewTrouble) {
+    /** Answers each request with a report that has these fields. */
+    private static String answering(String fields) {
         return """
                 exec perl -e '$| = 1; while (read STDIN, $head, 12) {
                     ($id, $size) = unpack "q>N", $head; read STDIN, $request, $size;
-                    print pack "q>N/a", -$id, q({"result":{"viewTrouble":"%s","tabTrouble":""}}) }'"""
-                .formatted(viewTrouble);
+                    print pack "q>N/a", -$id, q({"result":{%s,"tabTrouble":""}}) }'"""
+                .formatted(fields.replace('\'', '"'));
     }
 
     /** The times for a process that stays once it is needed. */
@@ -162,7 +184,8 @@ class HistorySupervisorTest {
     }
 
     private void supervise(String script, HistorySupervisor.Times times, Duration delay) {
-        LinkRequests.Options options = new LinkRequests.Options("", 0, "", "", "");
+        LinkRequests.Options options =
+                new LinkRequests.Options("", 0, "", "", "", List.of(), List.of());
         LinkRequests.Begin begin =
                 new LinkRequests.Begin(
                         "node1", "/data", "/mnt", LinkRequests.Role.NODE, 0, false, false, options);
@@ -177,9 +200,14 @@ class HistorySupervisorTest {
                             return child;
                         },
                         isRunning -> {
+                            boolean wasUrgent = isUrgent.getAndSet(false);
                             looks.incrementAndGet();
+                            if (times.equals(RARE_LOOKS)) {
+                                return wasUrgent;
+                            }
                             return !times.equals(BRIEF) || hasWork.getAndSet(false);
                         },
+                        new HistorySupervisor.Urgency(isUrgent::get, MOMENT),
                         times);
         supervisor.startAfter(delay);
     }

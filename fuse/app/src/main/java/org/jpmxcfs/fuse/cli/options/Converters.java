@@ -19,6 +19,8 @@ import org.jpmxcfs.fuse.backup.Part;
 import org.jpmxcfs.fuse.cluster.separation.Obstacle.Risk;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
+import org.jpmxcfs.fuse.history.syslog.ActionKind;
 import org.jpmxcfs.fuse.mount.Binding;
 import org.jpmxcfs.fuse.mount.ops.ChmodPolicy;
 import org.jpmxcfs.fuse.past.DurationText;
@@ -29,6 +31,7 @@ import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -43,6 +46,7 @@ public final class Converters {
     /** Lets a command line read the types that options have in common. */
     public static CommandLine register(CommandLine line) {
         registerConstants(line, Binding.class);
+        registerConstants(line, ChangeMark.class);
         registerConstants(line, ChmodPolicy.class);
         registerConstants(line, Durability.class);
         registerConstants(line, Part.class);
@@ -203,29 +207,36 @@ public final class Converters {
         }
     }
 
-    /** Reads {@code syslog} and {@code syslog:SOCKET} as the path of a log server's socket. */
-    public static final class ToLogSocket implements ITypeConverter<Path> {
-        private static final Pattern FORM = Pattern.compile("syslog(?::(/.{1,106}))?");
+    /** The socket of a log server, and what it gets besides changes. */
+    public record LogTarget(Path socket, List<ActionKind> actions) {}
+
+    /** Reads {@code syslog}, followed by kinds of actions with commas, and by {@code :SOCKET}. */
+    public static final class ToLogTarget implements ITypeConverter<LogTarget> {
+        private static final Pattern FORM = Pattern.compile("syslog(?:,([^:]*))?(?::(/.{1,106}))?");
 
         @Override
-        public Path convert(String word) {
+        public LogTarget convert(String word) {
             Matcher form = FORM.matcher(word);
             if (!form.matches()) {
                 throw new TypeConversionException(
                         "give 'syslog' or 'syslog:SOCKET' with an absolute path of up to 107 bytes, such as syslog:/run/audit.sock, not '%s'"
                                 .formatted(word));
             }
-            return Path.of(form.group(1) == null ? "/dev/log" : form.group(1));
+            List<ActionKind> actions =
+                    Stream.ofNullable(form.group(1))
+                            .flatMap(kinds -> Stream.of(kinds.split(",", -1)))
+                            .map(kind -> constant(kind, ActionKind.values()))
+                            .toList();
+            return new LogTarget(
+                    Path.of(form.group(2) == null ? "/dev/log" : form.group(2)), actions);
         }
     }
 
     /**
-     * Accepts a value of {@code --web} only after an equals sign, because the next word is the
-     * mount point.
+     * Accepts the value of an option only after an equals sign, because the next word is the mount
+     * point. Without one, the option has its fallback value.
      */
     public static final class AttachedValue implements IParameterPreprocessor {
-        private static final String USUAL = "127.0.0.1:5411";
-
         @Override
         public boolean preprocess(
                 Stack<String> words,
@@ -233,7 +244,7 @@ public final class Converters {
                 ArgSpec option,
                 Map<String, Object> found) {
             if (!"=".equals(found.get("separator"))) {
-                words.push(USUAL);
+                words.push(((OptionSpec) option).fallbackValue());
             }
             return false; // it goes on as with any value
         }

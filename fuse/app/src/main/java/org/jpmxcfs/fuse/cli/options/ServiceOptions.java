@@ -3,8 +3,11 @@ package org.jpmxcfs.fuse.cli.options;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.LocalTime;
+import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
+import org.jpmxcfs.fuse.history.syslog.ActionKind;
 import org.jpmxcfs.fuse.node.NodeConfig;
 import picocli.CommandLine.Option;
 
@@ -32,6 +35,7 @@ public final class ServiceOptions {
             names = "--web",
             paramLabel = "ADDRESS:PORT",
             arity = "0..1",
+            fallbackValue = "127.0.0.1:5411",
             preprocessor = Converters.AttachedValue.class,
             description =
                     "Serve the web UI, on 127.0.0.1:5411 unless you name an address. Except"
@@ -49,13 +53,14 @@ public final class ServiceOptions {
 
     @Option(
             names = "--audit",
-            paramLabel = "syslog[:SOCKET]",
-            converter = Converters.ToLogSocket.class,
+            paramLabel = "syslog[,KINDS][:SOCKET]",
+            converter = Converters.ToLogTarget.class,
             description =
                     "Send a syslog message for each change to /dev/log or SOCKET, with"
                             + " secrets masked. An observer reports the changes of all nodes, a mount"
-                            + " those made on its node (default: off).")
-    private Path auditSocket;
+                            + " those made on its node. KINDS adds tasks, logins or both, as in"
+                            + " syslog,tasks,logins (default: off).")
+    private Converters.LogTarget audit;
 
     @Option(
             names = "--daily-mail",
@@ -65,6 +70,20 @@ public final class ServiceOptions {
                     "Mail root the changes and the new findings of 'jpmxcfs check' each day at this"
                             + " time, unless there are none. One node of a cluster sends it (default: off).")
     private LocalTime dailyMail;
+
+    @Option(
+            names = "--alert",
+            paramLabel = "KIND",
+            arity = "0..1",
+            split = ",(?=.)", // a comma at the end is an error, and not an empty list
+            splitSynopsisLabel = ",",
+            fallbackValue = "grant,removal,protection,secret",
+            preprocessor = Converters.AttachedValue.class,
+            description =
+                    "Mail root at once about gaps, and about changes of all nodes with these"
+                            + " marks: grant, removal, protection, secret; without a KIND, any. One"
+                            + " mail a minute at most. Give it to one node (default: off).")
+    private List<ChangeMark> alert = List.of();
 
     @Option(
             names = {"-f", "--foreground"},
@@ -94,7 +113,11 @@ public final class ServiceOptions {
                 Optional.ofNullable(metrics),
                 Optional.ofNullable(web),
                 Optional.ofNullable(baseline).map(Path::toAbsolutePath),
-                Optional.ofNullable(auditSocket),
-                Optional.ofNullable(dailyMail));
+                Optional.ofNullable(audit).map(Converters.LogTarget::socket),
+                Optional.ofNullable(dailyMail),
+                audit == null
+                        ? List.of()
+                        : audit.actions().stream().map(ActionKind::label).toList(),
+                alert.stream().distinct().sorted().map(ChangeMark::label).toList());
     }
 }

@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.cli.options;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,8 +8,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.cli.options.Converters.LogTarget;
 import org.jpmxcfs.fuse.data.Engine;
 import org.jpmxcfs.fuse.data.History;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
+import org.jpmxcfs.fuse.history.syslog.ActionKind;
 import org.jpmxcfs.transport.Durability;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -27,8 +31,7 @@ class ConvertersTest {
     /** As {@code mount} has it. */
     @Command
     private static final class Mount {
-        @Option(names = "--web", arity = "0..1", preprocessor = Converters.AttachedValue.class)
-        private InetSocketAddress web;
+        @Mixin private ServiceOptions services;
 
         @Option(names = "--durability")
         private Durability durability;
@@ -69,7 +72,9 @@ class ConvertersTest {
     void shouldLeaveTheMountPointAlone() {
         Mount mount = parse("--web", "/mnt/pve");
 
-        assertEquals(new InetSocketAddress("127.0.0.1", 5411), mount.web);
+        assertEquals(
+                new InetSocketAddress("127.0.0.1", 5411),
+                mount.services.config().web().orElseThrow());
         assertEquals("/mnt/pve", mount.point);
     }
 
@@ -77,7 +82,9 @@ class ConvertersTest {
     void shouldTakeWhatIsJoinedByAnEqualsSign() {
         Mount mount = parse("--web=10.0.0.1:443", "/mnt/pve");
 
-        assertEquals(new InetSocketAddress("10.0.0.1", 443), mount.web);
+        assertEquals(
+                new InetSocketAddress("10.0.0.1", 443),
+                mount.services.config().web().orElseThrow());
         assertEquals("/mnt/pve", mount.point);
     }
 
@@ -128,7 +135,7 @@ class ConvertersTest {
 
     @Test
     void shouldServeNothingUnlessItIsAskedFor() {
-        assertNull(parse("/mnt/pve").web);
+        assertTrue(parse("/mnt/pve").services.config().web().isEmpty());
     }
 
     @Test
@@ -147,12 +154,35 @@ class ConvertersTest {
 
     @Test
     void shouldReportToTheUsualLogServerUnlessAnotherIsGiven() {
-        Converters.ToLogSocket socket = new Converters.ToLogSocket();
+        Converters.ToLogTarget target = new Converters.ToLogTarget();
 
-        assertEquals(Path.of("/dev/log"), socket.convert("syslog"));
-        assertEquals(Path.of("/run/audit"), socket.convert("syslog:/run/audit"));
-        for (String wrong : List.of("", "journal", "syslog:", "syslog:run/audit")) {
-            assertThrows(TypeConversionException.class, () -> socket.convert(wrong), wrong);
+        assertEquals(new LogTarget(Path.of("/dev/log"), List.of()), target.convert("syslog"));
+        assertEquals(
+                new LogTarget(Path.of("/run/a,tasks"), List.of()),
+                target.convert("syslog:/run/a,tasks"));
+        assertEquals(
+                new LogTarget(Path.of("/run/a"), List.of(ActionKind.TASKS, ActionKind.LOGINS)),
+                target.convert("syslog,tasks,logins:/run/a"));
+        for (String wrong :
+                List.of("", "journal", "syslog:", "syslog:run/audit", "syslog,", "syslog,task")) {
+            assertThrows(TypeConversionException.class, () -> target.convert(wrong), wrong);
+        }
+    }
+
+    @Test
+    void shouldAlertAboutAllMarksUnlessSomeAreNamed() {
+        Mount all = parse("--alert", "/mnt/pve");
+
+        assertEquals("/mnt/pve", all.point);
+        assertEquals(
+                Stream.of(ChangeMark.values()).map(ChangeMark::label).toList(),
+                all.services.config().alert());
+        assertEquals(
+                List.of("grant", "secret"),
+                parse("--alert=secret,grant").services.config().alert());
+        assertEquals(List.of(), parse("/mnt/pve").services.config().alert());
+        for (String wrong : List.of("--alert=grants", "--alert=", "--alert=,")) {
+            assertThrows(ParameterException.class, () -> parse(wrong), wrong);
         }
     }
 

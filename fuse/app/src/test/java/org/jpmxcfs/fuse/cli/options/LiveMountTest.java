@@ -94,6 +94,6 @@ class LiveMountTest {
                                 Path.of(point),
                                 new NodeStatus(
                                         daemon, null, isQuorate, null, null, null, null, null, null,
-                                        null, null, null, null, null, null, null, null)));
+                                        null, null, null, null, null, null, null, null, null)));
     }
 }

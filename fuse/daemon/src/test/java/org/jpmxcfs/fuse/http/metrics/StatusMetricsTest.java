@@ -37,6 +37,7 @@ class StatusMetricsTest {
                         null,
                         null,
                         null,
+                        null,
                         new OrderStatus(
                                 OrderStatus.Mode.RAFT,
                                 new RaftStatus(

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.history.change.Change;
@@ -33,7 +34,11 @@ final class ChangeLines {
      * @param subject the kind of their objects, or the one object if it has no settings
      */
     private record RepeatKey(
-            String author, String subject, Set<Class<?>> events, Set<String> settings) {}
+            String author,
+            String tag,
+            String subject,
+            Set<Class<?>> events,
+            Set<String> settings) {}
 
     /** A line of the mail, which stands for so many lines of the history. */
     private record Row(long place, String text, long count) {}
@@ -44,11 +49,11 @@ final class ChangeLines {
         private long count;
         private long lastMillis;
 
-        void add(ChangeHead head, Line line) {
+        void add(ChangeHead head, String tag, Line line) {
             count++;
             lastMillis = head.timeMillis();
             if (rows.size() < LISTED_MAX) {
-                rows.add(new Row(lineCount, text(head, line), 1));
+                rows.add(new Row(lineCount, text(head, tag + line), 1));
             }
             if (objects.size() <= OBJECTS_MAX) {
                 objects.add(line.object());
@@ -74,32 +79,43 @@ final class ChangeLines {
 
     private final int linesMax;
     private final LongFunction<String> time;
+    private final Function<ChangeHead, String> author;
     private final Map<RepeatKey, Repeats> repeats = new HashMap<>();
     private long lineCount;
 
-    ChangeLines(int linesMax, LongFunction<String> time) {
+    ChangeLines(int linesMax, LongFunction<String> time, Function<ChangeHead, String> author) {
         this.linesMax = linesMax;
         this.time = time;
+        this.author = author;
     }
 
     void add(Change change) {
         ChangeHead head = change.head();
         if (head.takeover().isPresent()) {
             for (Line line : ChangeWords.of(change)) {
-                add(new RepeatKey(head.author(), line.toString(), Set.of(), Set.of()), head, line);
+                add(
+                        new RepeatKey(author.apply(head), "", line.toString(), Set.of(), Set.of()),
+                        head,
+                        line);
             }
             return;
         }
         for (ChangedObject object : change.objects()) {
             if (!object.isRoutine()) {
-                add(keyOf(head, object), head, ChangeWords.of(head, object));
+                add(head, object, "");
             }
         }
     }
 
-    private static RepeatKey keyOf(ChangeHead head, ChangedObject object) {
+    /** Adds one object of a change, with a tag before its words. */
+    void add(ChangeHead head, ChangedObject object, String tag) {
+        add(keyOf(head, object, tag), head, ChangeWords.of(head, object));
+    }
+
+    private RepeatKey keyOf(ChangeHead head, ChangedObject object, String tag) {
         return new RepeatKey(
-                head.author(),
+                author.apply(head),
+                tag,
                 object.sections().isEmpty()
                         ? object.label()
                         : object.key().kind() + " " + object.effect(),
@@ -116,16 +132,16 @@ final class ChangeLines {
         lineCount++;
         // Each key takes a line, so a further one would be beyond the limit.
         if (repeats.size() < linesMax || repeats.containsKey(key)) {
-            repeats.computeIfAbsent(key, first -> new Repeats()).add(head, line);
+            repeats.computeIfAbsent(key, first -> new Repeats()).add(head, key.tag(), line);
         }
     }
 
-    private String text(ChangeHead head, Line line) {
+    private String text(ChangeHead head, String words) {
         String made =
                 Coverage.isUnexplained(head)
                         ? "time and author unknown"
-                        : time.apply(head.timeMillis()) + "  " + head.author();
-        return "%7d  %s  %s  %s".formatted(head.number(), head.label(), made, line);
+                        : time.apply(head.timeMillis()) + "  " + author.apply(head);
+        return "%7d  %s  %s  %s".formatted(head.number(), head.label(), made, words);
     }
 
     /** The oldest first. If they exceed the limit, all repeats are folded, and the rest counted. */

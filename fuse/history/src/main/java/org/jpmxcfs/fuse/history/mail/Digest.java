@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.jpmxcfs.fuse.files.Printable;
 import org.jpmxcfs.fuse.history.ChangeFilter;
 import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.Coverage;
@@ -50,7 +51,7 @@ final class Digest {
         this.before = before;
         this.dueMillis = dueMillis;
         this.faults = faults;
-        changeLines = new ChangeLines(LINES_MAX, this::time);
+        changeLines = new ChangeLines(LINES_MAX, this::time, ChangeHead::author);
         newFaults = ConfigFault.without(faults, before.findings());
     }
 
@@ -87,11 +88,7 @@ final class Digest {
                 newFaults.isEmpty() ? "" : ", " + Plural.of(newFaults.size(), "new finding");
         String unrecorded = gaps.isEmpty() ? "" : ", " + Plural.of(gaps.size(), "gap");
         return "jpmxcfs on %s: %s%s%s"
-                .formatted(
-                        node.replaceAll("[^!-~]", "?"),
-                        Plural.of(changeCount, "change"),
-                        unrecorded,
-                        findings);
+                .formatted(node, Plural.of(changeCount, "change"), unrecorded, findings);
     }
 
     List<String> lines() {

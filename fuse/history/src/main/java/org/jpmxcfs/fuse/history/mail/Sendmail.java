@@ -25,7 +25,7 @@ public record Sendmail(Path program) {
         }
     }
 
-    /** Returns when the mail server has taken the mail. The subject must be ASCII. */
+    /** Returns when the mail server has taken the mail. */
     void send(String subject, List<String> lines) throws IOException {
         StringBuilder mail =
                 new StringBuilder(
@@ -38,7 +38,7 @@ public record Sendmail(Path program) {
                         Content-Transfer-Encoding: 8bit
 
                         """
-                                .formatted(subject));
+                                .formatted(subject.replaceAll("[^ -~]", "?")));
         lines.forEach(line -> mail.append(folded(line)).append('\n'));
         List<String> command = List.of(program.toString(), "-i", "-F", "jpmxcfs", "root");
         ProgramRun run = ProgramRun.withInput(command, mail.toString(), SECONDS_MAX);

@@ -1,2 +1,2 @@
-/** The daily mail to root, with the changes and the new findings. */
+/** Mail to root: the daily one with changes and new findings, and alerts about marked changes. */
 package org.jpmxcfs.fuse.history.mail;

@@ -4,20 +4,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.service.HistoryReader;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.HistoryUnavailableException;
+import org.jpmxcfs.fuse.history.service.SentPosition;
 import org.jpmxcfs.fuse.history.service.Subscription;
-import org.jpmxcfs.fuse.history.service.Subscription.Position;
-import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.machine.libc.Libc;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -26,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a message to a log server for each change that no other node reports. A thread of its own
- * follows a {@link Subscription}, so no client waits, and nothing is lost while the server is away
- * or this process is not running.
+ * Sends a message to a log server for each change that no other node reports, and on request for
+ * tasks and logins. A thread of its own follows a {@link Subscription}, so no client waits, and
+ * nothing is lost while the server is away or this process is not running.
  */
 public final class ChangeReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeReporter.class);
@@ -39,9 +41,6 @@ public final class ChangeReporter implements AutoCloseable {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int BUSY_TRIES = 100;
 
-    /** The position also passes locks and HA's status, before retention deletes their entries. */
-    private static final int SKIPPED_ROUNDS_MAX = 60;
-
     /** A stop does not wait for a view that is being built. */
     private static final Duration READ_WITHIN = Duration.ofSeconds(10);
 
@@ -51,12 +50,8 @@ public final class ChangeReporter implements AutoCloseable {
      */
     private static final int RATE_MAX = 250;
 
-    /** The messages of one change that the server has not taken, and the position once it has. */
-    private record Report(Deque<String> messages, Position next) {
-        static Report of(List<String> messages, Position next) {
-            return new Report(new ArrayDeque<>(messages), next);
-        }
-    }
+    /** The tasks and logins that were asked for, and how far they were sent. */
+    private record Actions(ActionFeed feed, SentPosition position) {}
 
     private final String nodeName;
     private final boolean isForAllNodes;
@@ -65,6 +60,7 @@ public final class ChangeReporter implements AutoCloseable {
     private final LongSupplier appliedIndex;
     private final LongPredicate hasLastingChangeAfter;
     private final SentPosition position;
+    private final Optional<Actions> actions;
     private final Subscription subscription;
     private final BackgroundTask task =
             new BackgroundTask(
@@ -78,6 +74,7 @@ public final class ChangeReporter implements AutoCloseable {
      * Continues after the last change that was sent. Close it before the history.
      *
      * @param isForAllNodes whether the other nodes report nothing themselves
+     * @param actionKinds what to report besides changes
      * @param appliedIndex all entries up to it are final
      * @param hasLastingChangeAfter whether more than locks and the status of HA services has
      *     changed after an entry
@@ -87,6 +84,7 @@ public final class ChangeReporter implements AutoCloseable {
             String nodeName,
             boolean isForAllNodes,
             Path socket,
+            Set<ActionKind> actionKinds,
             HistoryService history,
             LongSupplier appliedIndex,
             LongPredicate hasLastingChangeAfter,
@@ -100,7 +98,16 @@ public final class ChangeReporter implements AutoCloseable {
         this.history = history;
         this.appliedIndex = appliedIndex;
         this.hasLastingChangeAfter = hasLastingChangeAfter;
-        this.position = new SentPosition(history.data(), startIndex);
+        DataDirectory data = history.data();
+        this.position = new SentPosition(data, data.syslogPosition(), startIndex);
+        if (actionKinds.isEmpty()) {
+            this.actions = Optional.empty();
+        } else {
+            Predicate<String> isOwnNode = node -> isForAllNodes || node.equals(nodeName);
+            ActionFeed feed = new ActionFeed(data, actionKinds, isOwnNode, InstantSource.system());
+            SentPosition sent = new SentPosition(data, data.syslogActionsPosition(), startIndex);
+            this.actions = Optional.of(new Actions(feed, sent));
+        }
     }
 
     public NodeStatus.Audit status() {
@@ -115,86 +122,95 @@ public final class ChangeReporter implements AutoCloseable {
 
     /** Reports changes until this is closed. */
     private long follow() throws IOException {
-        int skippedCount = SKIPPED_ROUNDS_MAX;
+        int skippedCount = SentPosition.SKIPPED_LOOKS_MAX;
         while (!task.isStopped()) {
-            if (skippedCount < SKIPPED_ROUNDS_MAX && hasNothingToSend()) {
+            long messageCount = sendActions();
+            if (skippedCount < SentPosition.SKIPPED_LOOKS_MAX && hasNothingToSend()) {
                 skippedCount++;
-                task.rest(POLL_NANOS);
-                continue;
+            } else {
+                skippedCount = 0;
+                messageCount += sendChanges(false);
             }
-            skippedCount = 0;
-            long messageCount = sendBatch(false);
             task.recovered();
             task.rest(Math.max(POLL_NANOS, POLL_NANOS * messageCount / RATE_MAX));
         }
-        sendBatch(true); // what came before the stop
+        sendChanges(true); // what came before the stop
+        sendActions();
         return BackgroundTask.END;
     }
 
     private boolean hasNothingToSend() {
-        Position sent = position.get();
-        return obstacle.isEmpty()
-                && sent.held().isEmpty()
-                && !hasLastingChangeAfter.test(sent.index());
+        return obstacle.isEmpty() && !position.isBehind(hasLastingChangeAfter);
     }
 
-    /** Returns the number of messages that were sent. */
-    private long sendBatch(boolean isLast) throws IOException {
-        List<Report> reports;
+    /** Returns the number of messages that were sent, as {@link #sendActions} does. */
+    private long sendChanges(boolean isLast) throws IOException {
+        List<SyslogReport> reports;
         try {
             reports = history.read(READ_WITHIN, reader -> read(reader, isLast));
         } catch (HistoryUnavailableException unavailable) {
             obstacle = "changes are reported once the history answers: " + unavailable.getMessage();
             return 0;
         }
+        obstacle = "";
+        return sendAll(reports, position);
+    }
+
+    private long sendActions() throws IOException {
+        if (actions.isEmpty()) {
+            return 0;
+        }
+        SentPosition sent = actions.get().position();
+        long last = appliedIndex.getAsLong();
+        return sendAll(actions.get().feed().read(sent.get(), last, format()), sent);
+    }
+
+    private long sendAll(List<SyslogReport> reports, SentPosition sent) throws IOException {
         long messageCount = 0;
-        for (Report report : reports) {
+        for (SyslogReport report : reports) {
             messageCount += report.messages().size();
-            if (!send(report)) {
+            if (!send(report, sent)) {
                 // The rest is read again, since a redaction may come during the outage.
-                awaitServer(report);
-                return messageCount;
+                awaitServer(report, sent);
+                break;
             }
         }
-        obstacle = "";
         return messageCount;
     }
 
-    private List<Report> read(HistoryReader reader, boolean isLast) throws IOException {
+    private List<SyslogReport> read(HistoryReader reader, boolean isLast) throws IOException {
         long last = appliedIndex.getAsLong();
         Subscription.Batch batch =
                 isLast
                         ? subscription.drain(reader, position.get(), last)
                         : subscription.poll(reader, position.get(), last);
-        List<Coverage.Gap> gaps =
-                batch.deliveries().isEmpty() ? List.of() : reader.view().coverage().gaps();
-        ChangeMessage format =
-                new ChangeMessage(nodeName, ProcessHandle.current().pid(), isOfJournal(), gaps);
-        List<Report> reports = new ArrayList<>();
-        batch.gap()
-                .ifPresent(
-                        gap ->
-                                reports.add(
-                                        Report.of(
-                                                List.of(
-                                                        format.gap(
-                                                                gap.firstIndex(), gap.lastIndex())),
-                                                gap.next())));
+        SyslogFormat format = format();
+        List<SyslogReport> reports = new ArrayList<>();
+        if (batch.gap().isPresent()) {
+            Subscription.Gap gap = batch.gap().get();
+            String message = format.gap("changes", gap.firstIndex(), gap.lastIndex());
+            reports.add(SyslogReport.of(List.of(message), gap.next()));
+        }
         List<Subscription.Delivery> own =
                 batch.deliveries().stream().filter(one -> isOwn(one.change().head())).toList();
         if (!own.isEmpty()) {
-            reports.addAll(reader.readSteps(steps -> reportsOf(own, format, steps)));
+            ChangeMessage messages = new ChangeMessage(format, reader.view().coverage().gaps());
+            reports.addAll(reader.readSteps(steps -> reportsOf(own, messages, steps)));
         }
-        reports.add(Report.of(List.of(), batch.next()));
+        reports.add(SyslogReport.of(List.of(), batch.next()));
         return reports;
     }
 
-    private static List<Report> reportsOf(
+    private SyslogFormat format() throws IOException {
+        return new SyslogFormat(nodeName, ProcessHandle.current().pid(), isOfJournal());
+    }
+
+    private static List<SyslogReport> reportsOf(
             List<Subscription.Delivery> deliveries, ChangeMessage format, LiveHistory steps)
             throws IOException {
-        List<Report> reports = new ArrayList<>();
+        List<SyslogReport> reports = new ArrayList<>();
         for (Subscription.Delivery delivery : deliveries) {
-            reports.add(Report.of(format.of(delivery.change(), steps), delivery.next()));
+            reports.add(SyslogReport.of(format.of(delivery.change(), steps), delivery.next()));
         }
         return reports;
     }
@@ -209,7 +225,7 @@ public final class ChangeReporter implements AutoCloseable {
     }
 
     /** Returns false if the server does not take all messages. A busy one gets a second. */
-    private boolean send(Report report) throws IOException {
+    private boolean send(SyslogReport report, SentPosition sent) throws IOException {
         int failureCount = 0;
         while (!report.messages().isEmpty()) {
             if (Libc.sendDatagram(socket, report.messages().getFirst())) {
@@ -221,12 +237,12 @@ public final class ChangeReporter implements AutoCloseable {
                 task.rest(BUSY_NANOS);
             }
         }
-        position.advance(report.next());
+        sent.advance(report.next());
         return true;
     }
 
     /** Waits until the server has taken a report, or this is closed. */
-    private void awaitServer(Report report) throws IOException {
+    private void awaitServer(SyslogReport report, SentPosition sent) throws IOException {
         if (task.isStopped()) {
             return;
         }
@@ -236,7 +252,8 @@ public final class ChangeReporter implements AutoCloseable {
             task.rest(POLL_NANOS);
             if (Libc.sendDatagram(socket, report.messages().getFirst())) {
                 report.messages().removeFirst();
-                if (send(report)) {
+                if (send(report, sent)) {
+                    obstacle = "";
                     LOG.info("{} takes messages again", socket);
                     return;
                 }

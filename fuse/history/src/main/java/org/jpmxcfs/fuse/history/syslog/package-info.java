@@ -1,2 +1,2 @@
-/** Reports changes to the log server of this machine. */
+/** Reports changes, tasks and logins to the log server of this machine. */
 package org.jpmxcfs.fuse.history.syslog;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.ChangeFilter;
@@ -78,7 +79,7 @@ class ChangeMessageTest {
                         "");
 
         List<String> messages =
-                new ChangeMessage("node1", 12, true, List.of())
+                new ChangeMessage(new SyslogFormat("node1", 12, true), List.of())
                         .of(new Change(head, List.of()), null);
 
         assertEquals(
@@ -118,7 +119,7 @@ class ChangeMessageTest {
             assertEquals(1, messages.size());
             String pattern =
                     """
-                    .* kind="delete" path="%s" .* apiRequest="qmdestroy 103" .* bytesBefore="9" changeName="khxwdfwg"]\
+                    .* kind="delete" path="%s" .* apiRequest="qmdestroy 103" .* bytesBefore="9" changeName="khxwdfwg" marks="removal"]\
                     \\[file2@32473 kind="delete" path="firewall/103.fw" bytesBefore="20"] \
                     vm 103 db: destroyed, with firewall by alice@pve""";
             assertTrue(messages.get(0).matches(pattern.formatted(guest)), messages::toString);
@@ -212,9 +213,7 @@ class ChangeMessageTest {
                             return history.readSteps(
                                     steps ->
                                             new ChangeMessage(
-                                                            "node1",
-                                                            12,
-                                                            false,
+                                                            new SyslogFormat("node1", 12, false),
                                                             history.view().coverage().gaps())
                                                     .of(change, steps));
                         });
@@ -237,8 +236,8 @@ class ChangeMessageTest {
         Optional<String> place = Optional.of(path);
         ChangedFile file =
                 new ChangedFile(place, place, 8, 9, false, Optional.empty(), List.of(), true);
-        return new ChangeMessage("node1", 12, isForJournal, List.of())
-                .of(new Change(head, List.of(file)), List.of(change(path)), nodes);
+        return new ChangeMessage(new SyslogFormat("node1", 12, isForJournal), List.of())
+                .of(new Change(head, List.of(file)), List.of(change(path)), nodes, Set.of());
     }
 
     private static PathChange change(String path) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,8 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.SentPosition;
 import org.jpmxcfs.fuse.history.service.Subscription;
-import org.jpmxcfs.fuse.machine.SyslogPosition;
+import org.jpmxcfs.fuse.machine.ReportPosition;
 import org.jpmxcfs.fuse.testing.Until;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
@@ -42,6 +44,7 @@ class ChangeReporterTest {
     private HistoryService.Resident history;
     private ChangeReporter reporter;
     private boolean isForAllNodes;
+    private Set<ActionKind> actionKinds = Set.of();
     private final AtomicInteger readingCount = new AtomicInteger();
     private final AtomicInteger lookCount = new AtomicInteger();
 
@@ -88,9 +91,9 @@ class ChangeReporterTest {
         long lost = node.lastIndex() + 10;
         Files.write(
                 node.data().syslogPosition(),
-                new SyslogPosition(node.journal.id().toString(), lost, List.of(lost)).toBytes());
+                new ReportPosition(node.journal.id().toString(), lost, List.of(lost), 0).toBytes());
 
-        SyslogPosition.rewind(node.data().syslogPosition(), node.lastIndex());
+        ReportPosition.rewind(node.data().syslogPosition(), node.lastIndex());
         node.makeDirectory("before-the-reporter");
         start();
 
@@ -147,6 +150,52 @@ class ChangeReporterTest {
             assertTrue(all.contains("] storage nas: "), all);
             assertFalse(all.contains("hunter"), all);
         }
+    }
+
+    @Test
+    void shouldNameTheMarksOfAChange() throws IOException {
+        start();
+
+        node.write("user.cfg", "acl:1:/:bob@pve:Administrator:\n");
+
+        try (LogServer server = LogServer.at(socket)) {
+            awaitPaths(server, "user.cfg");
+            assertTrue(
+                    server.messages().get(0).contains(" marks=\"grant\"]"),
+                    server.messages()::toString);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReportTasksOnlyOnRequestAndOnceOverARestart() throws IOException {
+        try (LogServer server = LogServer.at(socket)) {
+            start();
+            logTask("qmstart");
+            node.makeDirectory("first");
+            awaitPaths(server, "first");
+            stop();
+
+            actionKinds = Set.of(ActionKind.TASKS);
+            start();
+            logTask("qmstop");
+            awaitPaths(server, "first", "");
+            stop();
+            logTask("qmreboot");
+            start();
+
+            awaitPaths(server, "first", "", "");
+            assertTrue(server.messages().get(1).contains(" task qmstop 100 by "));
+            assertTrue(server.messages().get(2).contains(" task qmreboot 100 by "));
+        }
+    }
+
+    private void logTask(String type) throws IOException {
+        String text = "starting task UPID:node1:00000001:00000002:00000003:%s:100:bob@pve:";
+        apply(
+                0,
+                new Mutation.LogMessage(
+                        6, 1, "node1", "bob@pve", "pvedaemon", text.formatted(type)));
     }
 
     @Test
@@ -275,10 +324,11 @@ class ChangeReporterTest {
     @Test
     void shouldKeepHeldChangesOverARestart() throws IOException {
         Subscription.Position position = new Subscription.Position(1, List.of(1L));
+        Path file = node.data().syslogPosition();
 
-        new SentPosition(node.data(), 0).advance(position);
+        new SentPosition(node.data(), file, 0).advance(position);
 
-        assertEquals(position, new SentPosition(node.data(), 0).get());
+        assertEquals(position, new SentPosition(node.data(), file, 0).get());
     }
 
     private void start() throws IOException {
@@ -293,6 +343,7 @@ class ChangeReporterTest {
                         "node1",
                         isForAllNodes,
                         socket,
+                        actionKinds,
                         history,
                         () -> {
                             readingCount.incrementAndGet();
@@ -317,7 +368,10 @@ class ChangeReporterTest {
 
     /** Applies a change that a node of the cluster has made. */
     private void apply(int origin, Location at) throws IOException {
-        Mutation made = new Mutation.MakeDirectory(at);
+        apply(origin, new Mutation.MakeDirectory(at));
+    }
+
+    private void apply(int origin, Mutation made) throws IOException {
         Entry entry = new Entry(node.lastIndex() + 1, 0, origin, 0, 1_000, made);
         node.journal.append(entry);
         assertTrue(node.materializer.apply(entry).isDone());

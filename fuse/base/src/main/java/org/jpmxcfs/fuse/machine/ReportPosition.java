@@ -15,16 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far changes were sent to the log server. Its file has a line with the journal's id and an
- * index, then a line with the numbers of held changes if there are any.
+ * How far the journal was reported, to the log server or by mail. Its file has a line with the
+ * journal's id and an index. Optional lines with the held numbers and the time of a mail follow.
+ *
+ * @param mailedMillis when the last mail was sent; 0 if none was
  */
-public record SyslogPosition(String journal, long index, List<Long> held) {
-    private static final Logger LOG = LoggerFactory.getLogger(SyslogPosition.class);
+public record ReportPosition(String journal, long index, List<Long> held, long mailedMillis) {
+    private static final Logger LOG = LoggerFactory.getLogger(ReportPosition.class);
     private static final Pattern FORMAT =
-            Pattern.compile("([0-9a-f-]{36}) +(\\d{1,18})\n(?:held((?: \\d{1,18})++)\n)?");
+            Pattern.compile(
+                    "([0-9a-f-]{36}) +(\\d{1,18})\n(?:held((?: \\d{1,18})++)\n)?(?:mailed (\\d{1,18})\n)?");
 
     /** Empty if the file is damaged. */
-    public static Optional<SyslogPosition> read(Path file) throws IOException {
+    public static Optional<ReportPosition> read(Path file) throws IOException {
         Matcher text = FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (!text.matches()) {
             return Optional.empty();
@@ -34,10 +37,11 @@ public record SyslogPosition(String journal, long index, List<Long> held) {
                         ? Stream.empty()
                         : Stream.of(text.group(3).strip().split(" ", -1));
         return Optional.of(
-                new SyslogPosition(
+                new ReportPosition(
                         text.group(1),
                         Long.parseLong(text.group(2)),
-                        held.map(Long::valueOf).toList()));
+                        held.map(Long::valueOf).toList(),
+                        text.group(4) == null ? 0 : Long.parseLong(text.group(4))));
     }
 
     /**
@@ -47,7 +51,7 @@ public record SyslogPosition(String journal, long index, List<Long> held) {
      */
     public static void rewind(Path file, long lastIndex) {
         try {
-            Optional<SyslogPosition> stored = Files.exists(file) ? read(file) : Optional.empty();
+            Optional<ReportPosition> stored = Files.exists(file) ? read(file) : Optional.empty();
             if (stored.isPresent() && stored.get().index > lastIndex) {
                 DurableFiles.replace(file, stored.get().upTo(lastIndex).toBytes());
             }
@@ -57,10 +61,18 @@ public record SyslogPosition(String journal, long index, List<Long> held) {
     }
 
     /** This position without what follows an entry. */
-    public SyslogPosition upTo(long lastIndex) {
+    public ReportPosition upTo(long lastIndex) {
         long last = Math.min(index, lastIndex);
-        return new SyslogPosition(
-                journal, last, held.stream().filter(number -> number <= last).toList());
+        return new ReportPosition(
+                journal,
+                last,
+                held.stream().filter(number -> number <= last).toList(),
+                mailedMillis);
+    }
+
+    /** Whether one can overwrite the other in place. */
+    public boolean differsOnlyInIndex(ReportPosition other) {
+        return other.equals(new ReportPosition(journal, other.index, held, mailedMillis));
     }
 
     /** The length does not depend on the index. */
@@ -71,8 +83,9 @@ public record SyslogPosition(String journal, long index, List<Long> held) {
                         : held.stream()
                                 .map(String::valueOf)
                                 .collect(Collectors.joining(" ", "held ", "\n"));
-        return "%s %19d\n%s"
-                .formatted(journal, index, heldLine)
+        String mailedLine = mailedMillis <= 0 ? "" : "mailed " + mailedMillis + "\n";
+        return "%s %19d\n%s%s"
+                .formatted(journal, index, heldLine, mailedLine)
                 .getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -1,0 +1,175 @@
+package org.jpmxcfs.fuse.history.mail;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
+import org.jpmxcfs.fuse.history.change.ChangedObject;
+import org.jpmxcfs.fuse.history.change.MarkRules;
+import org.jpmxcfs.fuse.history.service.HistoryReader;
+import org.jpmxcfs.fuse.history.service.Subscription;
+import org.jpmxcfs.fuse.history.view.Coverage;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
+import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
+import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.materializer.history.LateAuthor;
+
+/** The text of one alert: gaps, and the objects that have one of the wanted marks. */
+final class AlertText {
+    private static final int LINES_MAX = 200;
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+
+    private final String node;
+    private final Set<ChangeMark> wanted;
+    private final ZoneId zone;
+    private final ChangeLines changeLines;
+    private final Map<ChangeMark, Long> changeCounts = new EnumMap<>(ChangeMark.class);
+    private final List<String> gaps = new ArrayList<>();
+
+    AlertText(String node, Set<ChangeMark> wanted, ZoneId zone) {
+        this.node = node;
+        this.wanted = wanted;
+        this.zone = zone;
+        this.changeLines =
+                new ChangeLines(
+                        LINES_MAX,
+                        millis -> TIME.format(Instant.ofEpochMilli(millis).atZone(zone)),
+                        this::authorWithOrigin);
+    }
+
+    /** Adds what a batch has for an alert. */
+    void add(Subscription.Batch batch, HistoryReader history) throws IOException {
+        batch.gap()
+                .map(
+                        lost ->
+                                "entries %d to %d were not examined: the journal no longer has them"
+                                        .formatted(lost.firstIndex(), lost.lastIndex()))
+                .ifPresent(gaps::add);
+        for (Subscription.Delivery delivery : batch.deliveries()) {
+            Change change = delivery.change();
+            if (change.head().takeover().isPresent()) {
+                addTakeover(change, history.view().coverage().gaps());
+            } else {
+                add(change);
+            }
+        }
+    }
+
+    /** Only the very first takeover is the first state: a later one may extend the same gap. */
+    private void addTakeover(Change change, List<Coverage.Gap> recorded) {
+        ChangeHead head = change.head();
+        Optional<Coverage.Gap> gap =
+                recorded.stream().filter(one -> one.has(head.number())).findFirst();
+        if (gap.filter(one -> one.isStart() && one.firstIndex() == head.number()).isEmpty()) {
+            gap.filter(one -> one.lastIndex() == head.number())
+                    .ifPresent(one -> gaps.add(one.words(zone)));
+            add(change);
+        }
+    }
+
+    private void add(Change change) {
+        Map<ObjectKey, Set<ChangeMark>> marks = new MarkRules(change).byObject();
+        marks.values().forEach(ofObject -> ofObject.retainAll(wanted));
+        marks.values().removeIf(Set::isEmpty);
+        if (marks.isEmpty()) {
+            return;
+        }
+        marks.values().stream()
+                .flatMap(Set::stream)
+                .distinct()
+                .forEach(mark -> changeCounts.merge(mark, 1L, Long::sum));
+        for (ChangedObject object : change.withHarmlessValues().objects()) {
+            // The line of a removed object names what went with it. Grants to a new one need more.
+            List<ChangedObject> covered = new ArrayList<>(List.of(object));
+            List<ChangedObject> separate = new ArrayList<>();
+            for (ChangedObject dependent : object.dependents()) {
+                boolean isCovered =
+                        object.effect() == Effect.REMOVED || dependent.key().equals(object.key());
+                (isCovered ? covered : separate).add(dependent);
+            }
+            addLine(change.head(), covered, marks);
+            separate.forEach(dependent -> addLine(change.head(), List.of(dependent), marks));
+        }
+    }
+
+    /** Adds the line of the first of some objects, if any of them is marked. */
+    private void addLine(
+            ChangeHead head, List<ChangedObject> objects, Map<ObjectKey, Set<ChangeMark>> marks) {
+        Set<ChangeMark> found = EnumSet.noneOf(ChangeMark.class);
+        objects.forEach(one -> found.addAll(marks.getOrDefault(one.key(), Set.of())));
+        if (!found.isEmpty() && !objects.get(0).isRoutine()) {
+            String tag =
+                    found.stream()
+                            .map(ChangeMark::label)
+                            .collect(Collectors.joining(", ", "[", "] "));
+            changeLines.add(head, objects.get(0), tag);
+        }
+    }
+
+    /** Such as {@code alice@pve from 192.0.2.9 on node2}. */
+    private String authorWithOrigin(ChangeHead head) {
+        String author = head.by().isKnown() ? head.author() : "unknown";
+        String client = head.client();
+        String from = client.isEmpty() ? "" : " " + LateAuthor.clientWords(client);
+        String where = head.origin() == 0 ? node : head.node(); // 0 without a cluster
+        return Printable.line(author + from + (head.takeover().isPresent() ? "" : " on " + where));
+    }
+
+    boolean isEmpty() {
+        return changeCounts.isEmpty() && gaps.isEmpty();
+    }
+
+    String subject() {
+        List<String> counts = new ArrayList<>();
+        changeCounts.forEach((mark, count) -> counts.add(Plural.of(count, noun(mark))));
+        if (!gaps.isEmpty()) {
+            counts.add(Plural.of(gaps.size(), "gap"));
+        }
+        return "jpmxcfs alert on %s: %s".formatted(node, String.join(", ", counts));
+    }
+
+    private static String noun(ChangeMark mark) {
+        return switch (mark) {
+            case GRANT -> "grant";
+            case REMOVAL -> "removal";
+            case PROTECTION -> "weakened protection";
+            case SECRET -> "changed secret";
+        };
+    }
+
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        if (!gaps.isEmpty()) {
+            lines.addAll(List.of("Gaps in this node's history, which may hide changes:", ""));
+            gaps.stream().limit(LINES_MAX).forEach(gap -> lines.add("  " + gap));
+            if (gaps.size() > LINES_MAX) {
+                lines.add("  and %d more".formatted(gaps.size() - LINES_MAX));
+            }
+            lines.add("");
+        }
+        if (!changeCounts.isEmpty()) {
+            lines.addAll(List.of("Marked changes:", ""));
+            lines.addAll(changeLines.lines());
+            lines.add("");
+        }
+        lines.add(
+                "On %s, 'jpmxcfs history -p' shows the differences."
+                        .formatted(Printable.line(node)));
+        return lines;
+    }
+}

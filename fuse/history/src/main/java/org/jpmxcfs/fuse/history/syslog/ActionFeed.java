@@ -1,0 +1,231 @@
+package org.jpmxcfs.fuse.history.syslog;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.data.DataDirectory;
+import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.history.service.Subscription;
+import org.jpmxcfs.fuse.history.service.Subscription.Position;
+import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.RecordPosition;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.model.Names;
+import org.jpmxcfs.log.util.Plural;
+
+/**
+ * Turns the tasks and logins of the cluster log into syslog messages. They have only parsed fields,
+ * because the text of a line can quote a command line. One thread.
+ *
+ * <p>Logins are folded into one message for each user and hour. The position <i>holds</i> the entry
+ * of the hour's first login, and the logins are counted from there when the hour is over. So the
+ * counts need no state that a restart could lose.
+ */
+final class ActionFeed {
+    private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** Where the last reading has ended. Without it, each would scan the newest segment. */
+    private record Bookmark(long index, RecordPosition place) {}
+
+    /** The first login of an hour that is not reported yet. */
+    private record FirstLogin(long index, long hour) {}
+
+    private final DataDirectory data;
+    private final Set<ActionKind> kinds;
+    private final Predicate<String> isOwnNode;
+    private final InstantSource clock;
+    private Optional<Bookmark> bookmark = Optional.empty();
+    private Optional<FirstLogin> firstLogin = Optional.empty(); // after the last reading
+
+    /** Reports the lines of the nodes whose names pass {@code isOwnNode}. */
+    ActionFeed(
+            DataDirectory data,
+            Set<ActionKind> kinds,
+            Predicate<String> isOwnNode,
+            InstantSource clock) {
+        this.data = data;
+        this.kinds = kinds;
+        this.isOwnNode = isOwnNode;
+        this.clock = clock;
+    }
+
+    /**
+     * The next reports after a position. The journal is opened only if there may be any.
+     *
+     * @param lastIndex all entries up to it are final
+     */
+    List<SyslogReport> read(Position from, long lastIndex, SyslogFormat format) throws IOException {
+        firstLogin = firstLogin.filter(login -> from.held().contains(login.index()));
+        boolean isHourOpen = firstLogin.filter(this::isOfThisHour).isPresent();
+        if (lastIndex <= from.index() && (from.held().isEmpty() || isHourOpen)) {
+            return List.of();
+        }
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+            bookmark.ifPresent(known -> journal.searchEndFrom(known.index(), known.place()));
+            EntrySource entries = journal.snapshot(lastIndex);
+            long oldest = from.held().stream().reduce(from.index() + 1, Math::min);
+            long base = entries.firstIndex() - 1;
+            if (oldest <= base) {
+                // Logins that the journal still has are counted from its first entry.
+                Position next =
+                        from.index() > base
+                                ? new Position(from.index(), List.of(base + 1))
+                                : Position.after(base);
+                String gap = format.gap("tasks and logins", oldest, base);
+                return List.of(SyslogReport.of(List.of(gap), next));
+            }
+            if (firstLogin.isEmpty() && !from.held().isEmpty()) {
+                firstLogin = Optional.of(firstLoginAt(entries.entry(oldest, null)));
+            }
+            return read(entries, from.index(), format);
+        }
+    }
+
+    private List<SyslogReport> read(EntrySource entries, long after, SyslogFormat format)
+            throws IOException {
+        List<SyslogReport> reports = new ArrayList<>();
+        long index = after;
+        RecordPosition near =
+                bookmark.map(Bookmark::place).filter(at -> entries.holds(after, at)).orElse(null);
+        try (JournalReader reader = entries.reader(after + 1, near)) {
+            while (index < entries.lastIndex() && reports.size() < Subscription.BATCH_CHANGES_MAX) {
+                Entry entry = reader.next();
+                add(entry, entries, format, reports);
+                index = entry.index();
+            }
+            if (index > after && reader.position() != null) {
+                bookmark = Optional.of(new Bookmark(index, reader.position()));
+            }
+        }
+        if (index >= entries.lastIndex()
+                && firstLogin.filter(it -> !isOfThisHour(it)).isPresent()) {
+            reports.add(endHour(entries, index, format));
+        }
+        reports.add(SyslogReport.of(List.of(), positionAfter(index)));
+        return reports;
+    }
+
+    private void add(
+            Entry entry, EntrySource entries, SyslogFormat format, List<SyslogReport> reports)
+            throws IOException {
+        LoggedAction action = actionOf(entry).orElse(null);
+        if (action instanceof LoggedAction.Task task && kinds.contains(ActionKind.TASKS)) {
+            String message = taskMessage(entry, task, format);
+            reports.add(SyslogReport.of(List.of(message), positionAfter(entry.index())));
+        } else if (action instanceof LoggedAction.Login && kinds.contains(ActionKind.LOGINS)) {
+            FirstLogin login = firstLoginAt(entry);
+            if (firstLogin.filter(first -> first.hour() != login.hour()).isPresent()) {
+                reports.add(endHour(entries, entry.index() - 1, format));
+            }
+            firstLogin = firstLogin.or(() -> Optional.of(login));
+        }
+    }
+
+    private Optional<LoggedAction> actionOf(Entry entry) {
+        return entry.mutation() instanceof LogMessage line
+                        && isOwnNode.test(Names.toText(line.node()))
+                ? LoggedAction.parse(line.user(), line.text())
+                : Optional.empty();
+    }
+
+    /** Reports the logins from the held one up to an entry. */
+    private SyslogReport endHour(EntrySource entries, long lastIndex, SyslogFormat format)
+            throws IOException {
+        Map<String, LongSummaryStatistics> timesByUser = new TreeMap<>();
+        long firstIndex = firstLogin.orElseThrow().index();
+        try (JournalReader reader = entries.reader(firstIndex)) {
+            for (long index = firstIndex; index <= lastIndex; index++) {
+                Entry entry = reader.next();
+                if (actionOf(entry).orElse(null) instanceof LoggedAction.Login login) {
+                    timesByUser
+                            .computeIfAbsent(login.user(), user -> new LongSummaryStatistics())
+                            .accept(entry.timeMillis());
+                }
+            }
+        }
+        firstLogin = Optional.empty();
+        List<String> messages = new ArrayList<>();
+        if (kinds.contains(ActionKind.LOGINS)) { // the option may have changed since they were held
+            timesByUser.forEach((user, times) -> messages.add(loginMessage(user, times, format)));
+        }
+        return SyslogReport.of(messages, Position.after(lastIndex));
+    }
+
+    private Position positionAfter(long index) {
+        return new Position(index, firstLogin.map(FirstLogin::index).stream().toList());
+    }
+
+    private static FirstLogin firstLoginAt(Entry entry) {
+        return new FirstLogin(entry.index(), entry.timeMillis() / HOUR_MILLIS);
+    }
+
+    /** An hour of a clock that is ahead counts as over, so that its logins are not held for it. */
+    private boolean isOfThisHour(FirstLogin login) {
+        return login.hour() == clock.millis() / HOUR_MILLIS;
+    }
+
+    private static String taskMessage(Entry entry, LoggedAction.Task task, SyslogFormat format) {
+        String user = Names.toText(task.user());
+        String node = Names.toText(task.upid().node());
+        ObjectNode fields =
+                SyslogFormat.fields()
+                        .put("index", entry.index())
+                        .put("timeMillis", entry.timeMillis())
+                        .put("nodeName", node)
+                        .put("type", Names.toText(task.type()))
+                        .put("user", user)
+                        .put("result", task.result().word())
+                        .put("upid", Names.toText(task.upid().text()));
+        if (!task.guests().isEmpty()) {
+            fields.put(
+                    "guest",
+                    task.guests().stream().map(String::valueOf).collect(Collectors.joining(",")));
+        }
+        String text =
+                "task %s by %s on %s: %s"
+                        .formatted(
+                                Names.toText(task.upid().request()),
+                                user,
+                                node,
+                                task.result().word());
+        boolean hasFailed = task.result() == LoggedAction.Result.ERROR;
+        int severity = hasFailed ? SyslogFormat.WARNING : SyslogFormat.NOTICE;
+        return format.message(severity, entry.timeMillis(), "task", fields, Printable.line(text));
+    }
+
+    /** Proxmox logs the renewal of a ticket like a login, hence "authenticated". */
+    private static String loginMessage(
+            String name, LongSummaryStatistics times, SyslogFormat format) {
+        String user = Names.toText(name);
+        ObjectNode fields =
+                SyslogFormat.fields()
+                        .put("user", user)
+                        .put("count", times.getCount())
+                        .put("firstTimeMillis", times.getMin())
+                        .put("timeMillis", times.getMax());
+        String text =
+                "%s authenticated %s between %s and %s"
+                        .formatted(
+                                user,
+                                Plural.of(times.getCount(), "time"),
+                                Instant.ofEpochSecond(times.getMin() / 1_000),
+                                Instant.ofEpochSecond(times.getMax() / 1_000));
+        return format.message(
+                SyslogFormat.NOTICE, times.getMax(), "login", fields, Printable.line(text));
+    }
+}

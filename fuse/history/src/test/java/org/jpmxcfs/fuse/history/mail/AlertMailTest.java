@@ -1,0 +1,248 @@
+package org.jpmxcfs.fuse.history.mail;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
+import org.jpmxcfs.fuse.history.service.HistoryService;
+import org.jpmxcfs.fuse.history.service.Subscription;
+import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which mails root gets, and when. Time passes only when a test says so. */
+class AlertMailTest {
+    private static final String USERS = "user.cfg";
+    private static final String GUEST = ClusterStory.vm("node1", 100);
+
+    @TempDir private Path directory;
+    @AutoClose private ClusterStory story;
+    private AlertMail alerts;
+    private Set<ChangeMark> wanted = EnumSet.allOf(ChangeMark.class);
+    private long nanos;
+    private Instant now = Instant.parse("2024-11-23T12:00:00Z");
+
+    @BeforeEach
+    void start() throws IOException {
+        story = new ClusterStory(directory.resolve("data"));
+        story.makeBase();
+        installSendmail("cat >>" + directory.resolve("mails"));
+        restart();
+    }
+
+    @Test
+    void shouldSayAtOnceWhoDidWhatFromWhere() throws IOException {
+        story.later(ClusterStory.worker("", "")).save(USERS, "acl:1:/:bob@pve:Administrator:\n");
+        story.name(1, story.lastIndex(), "alice@pve", "192.0.2.9");
+
+        pass(2);
+
+        assertEquals(List.of("1 grant"), subjects());
+        String line =
+                " +\\d+  [a-z]{8}  2024-11-22 15:\\d\\d:\\d\\d  alice@pve from 192.0.2.9 on node1"
+                        + "  \\[grant] permission / bob@pve: Administrator granted";
+        assertTrue(mails().get(0).lines().anyMatch(it -> it.matches(line)), mails()::toString);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFoldFurtherChangesIntoOneMailAMinuteAlsoOverARestart() throws IOException {
+        grant(0);
+        pass(2);
+        for (int i = 1; i <= Subscription.BATCH_CHANGES_MAX + 10; i++) {
+            grant(i);
+        }
+
+        restart();
+        pass(59);
+        assertEquals(List.of("1 grant"), subjects());
+        assertTrue(alerts.status().pending());
+        pass(1);
+
+        assertEquals(List.of("1 grant", "260 grants"), subjects());
+        assertTrue(mails().get(1).contains("(260 such changes until "), mails()::toString);
+        pass(120);
+        assertEquals(2, mails().size());
+        assertFalse(alerts.status().pending());
+    }
+
+    @Test
+    void shouldKeepAnAlertUntilSendmailTakesIt() throws IOException {
+        installSendmail("echo queue is full; exit 75");
+        grant(1);
+        pass(2);
+        assertTrue(alerts.status().trouble().endsWith("exit status 75: queue is full"));
+
+        installSendmail("cat >>" + directory.resolve("mails"));
+        restart();
+        pass(2);
+        restart();
+        pass(120);
+
+        assertEquals(List.of("1 grant"), subjects());
+        assertEquals("", alerts.status().trouble());
+    }
+
+    @Test
+    void shouldRepeatNoMailIfItsPositionCannotBeStored() throws IOException {
+        Files.delete(story.data.alertPosition());
+        Files.createDirectories(story.data.alertPosition().resolve("in-the-way"));
+        grant(1);
+
+        pass(2);
+        assertFalse(alerts.status().trouble().isEmpty());
+        pass(120);
+
+        assertEquals(List.of("1 grant"), subjects());
+    }
+
+    @Test
+    void shouldMailAgainAfterAClockThatWasAhead() throws IOException {
+        grant(1);
+        pass(2);
+        now = now.minusSeconds(3_600);
+
+        grant(2);
+        pass(2);
+
+        assertEquals(List.of("1 grant", "1 grant"), subjects());
+    }
+
+    @Test
+    void shouldMailOnlyTheWantedMarks() throws IOException {
+        wanted = Set.of(ChangeMark.PROTECTION);
+        restart();
+        grant(1);
+        story.later(ClusterStory.VIM).save(GUEST, "cores: 1\nprotection: 1\n");
+        pass(2);
+        assertEquals(List.of(), subjects());
+
+        story.later(ClusterStory.VIM).edit(GUEST, "protection: 1", "protection: 0");
+        pass(2);
+
+        assertEquals(List.of("1 weakened protection"), subjects());
+    }
+
+    @Test
+    void shouldNameNoSecretAndNoFreeText() throws IOException {
+        story.save(GUEST, "cipassword: hunter1\ndescription: hunter2\n");
+        story.later(ClusterStory.worker("alice@pve", "update VM 100: -cipassword hunter3"))
+                .save(GUEST, "args: hunter5\ncipassword: hunter3\ndescription: hunter4\n");
+        story.later(ClusterStory.VIM).save("priv/token.cfg", "bob@pve!ci hunter6\n");
+
+        pass(4);
+
+        assertFalse(mails().isEmpty());
+        pass(60);
+        String all = String.join("", mails());
+        assertTrue(all.contains("[secret] vm 100: "), all);
+        assertTrue(all.contains("[secret] token bob@pve!ci: "), all);
+        assertFalse(all.contains("hunter"), all);
+    }
+
+    @Test
+    void shouldListTheGrantsThatComeWithANewUser() throws IOException {
+        story.save(USERS, "group:admins:::\n");
+        story.later(ClusterStory.VIM)
+                .save(USERS, "user:eve@pve:1:0::::::\ngroup:admins:eve@pve::\n");
+
+        pass(2);
+
+        assertTrue(
+                mails().get(0).contains("[grant] group admins: users +eve@pve"), mails()::toString);
+    }
+
+    @Test
+    void shouldMailAGapWithWhatItHidButNotTheFirstState() throws IOException {
+        story.cutOff().save(USERS, "acl:1:/:ann@pve:Administrator:\n").takeOver();
+        pass(4);
+        assertEquals(List.of(), subjects());
+
+        story.cutOff().append(USERS, "acl:1:/:eve@pve:Administrator:\n").takeOver();
+        pass(4);
+
+        assertEquals(List.of("1 grant, 1 gap"), subjects());
+        assertTrue(mails().get(0).contains("  not recorded "), mails()::toString);
+        assertTrue(
+                mails().get(0).contains("time and author unknown  [grant] permission / eve@pve"),
+                mails()::toString);
+    }
+
+    @Test
+    void shouldMailThatRetentionDeletedChangesBeforeTheyWereExamined() throws IOException {
+        grant(1);
+        story.dropHistory();
+
+        pass(2);
+
+        assertEquals(List.of("1 gap"), subjects());
+        assertTrue(mails().get(0).contains("were not examined"), mails()::toString);
+    }
+
+    private void grant(int guest) throws IOException {
+        String line = "acl:1:/vms/%d:bob@pve:PVEVMUser:\n".formatted(100 + guest);
+        story.later(ClusterStory.VIM).save(USERS, story.files().getOrDefault(USERS, "") + line);
+    }
+
+    private void restart() throws IOException {
+        InstantSource clock = () -> now;
+        alerts =
+                new AlertMail(
+                        wanted,
+                        new AlertMail.Source(
+                                "node1",
+                                HistoryService.ofCommand(story.data, Optional::empty),
+                                story::lastIndex,
+                                index -> story.lastIndex() > index,
+                                story.lastIndex()),
+                        new Subscription(() -> nanos, clock),
+                        clock.withZone(ZoneOffset.UTC),
+                        new Sendmail(directory.resolve("sendmail")));
+    }
+
+    /** Looks before and after some seconds. */
+    private void pass(int seconds) {
+        alerts.attempt();
+        nanos += TimeUnit.SECONDS.toNanos(seconds);
+        now = now.plusSeconds(seconds);
+        alerts.attempt();
+    }
+
+    private void installSendmail(String commands) throws IOException {
+        Path program = Files.writeString(directory.resolve("sendmail"), "#!/bin/sh\n" + commands);
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private List<String> subjects() {
+        return mails().stream()
+                .map(mail -> mail.lines().findFirst().orElseThrow())
+                .map(line -> line.replace("Subject: jpmxcfs alert on node1: ", ""))
+                .toList();
+    }
+
+    private List<String> mails() {
+        try {
+            String all = Files.readString(directory.resolve("mails"));
+            List<String> parts = List.of(all.split("(?m)^To: root\n", -1));
+            return parts.subList(1, parts.size());
+        } catch (IOException none) {
+            return List.of();
+        }
+    }
+}
