@@ -15,11 +15,17 @@ import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.fuse.cli.CommandRun;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.data.StoredNode;
+import org.jpmxcfs.fuse.history.ChangeFilter;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.view.ChangeQuery;
+import org.jpmxcfs.fuse.history.view.HistoryView;
+import org.jpmxcfs.fuse.history.view.Subject;
 import org.jpmxcfs.fuse.status.MemberList.Member;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.history.ProgressListener;
 
 /** A node with an access log, whose clock and changes a test decides. */
 final class ApiNode implements AutoCloseable {
@@ -119,6 +125,16 @@ final class ApiNode implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         assertTrue(ledger.apply(entry).isDone(), mutation::toString);
+    }
+
+    /** The changes after an entry that the history lists, the oldest first. */
+    List<Change> changesAfter(long index) throws IOException {
+        try (HistoryView view = HistoryView.ofStopped(node.data(), ProgressListener.NONE)) {
+            ChangeQuery all = ChangeQuery.of(Subject.OfPath.EVERYTHING, ChangeFilter.ALL);
+            return view.newest(all, 1_000).stream()
+                    .filter(change -> change.head().number() > index)
+                    .toList();
+        }
     }
 
     List<String> history(String... arguments) {

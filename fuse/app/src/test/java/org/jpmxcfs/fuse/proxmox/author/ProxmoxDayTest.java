@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.proxmox.author;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -12,9 +13,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.DirectExchange;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeMark;
+import org.jpmxcfs.fuse.history.change.ChangeWords;
+import org.jpmxcfs.fuse.history.change.MarkRules;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.MalformedException;
@@ -90,6 +96,24 @@ class ProxmoxDayTest {
         for (ApiNode other : nodes.subList(1, nodeCount)) {
             assertEquals(rows, rows(other, first), "node" + other.id);
         }
+        List<Change> changes = firstNode.changesAfter(first);
+        List<String> marked = marked(changes);
+        assertEquals(Files.readAllLines(day.resolve("marks.txt")), marked);
+        assertTrue(marked.size() * 5 <= changes.size(), "more than a fifth is marked");
+    }
+
+    /** The marked changes with their marks. */
+    private static List<String> marked(List<Change> changes) {
+        List<String> lines = new ArrayList<>();
+        for (Change change : changes) {
+            Set<ChangeMark> marks = new MarkRules(change).all();
+            if (!marks.isEmpty()) {
+                String words = ChangeWords.inOneLine(change);
+                lines.add(
+                        marks + " " + words.replaceAll("(undo of (part of )?)[a-z]{8}", "$1NAME"));
+            }
+        }
+        return lines;
     }
 
     private void start(int id, Path directory, JsonNode tree) throws IOException {

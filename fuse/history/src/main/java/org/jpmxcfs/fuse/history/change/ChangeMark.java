@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum ChangeMark {
     /** Somebody has more rights: by a role, a group, a privilege, or the end of NoAccess. */
     GRANT,
-    /** An object, disk or snapshot is gone, or somebody has fewer rights. */
+    /** Data or rights are gone, as with a guest, a disk, a snapshot, a storage or a user. */
     REMOVAL,
     /** A protection was turned off or weakened, such as a firewall or a backup job. */
     PROTECTION,

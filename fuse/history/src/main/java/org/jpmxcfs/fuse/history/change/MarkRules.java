@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.proxmox.FirewallLine;
 import org.jpmxcfs.fuse.proxmox.PropertyString;
@@ -37,17 +38,40 @@ public final class MarkRules {
     private static final Set<ObjectKind> SAFEGUARDS =
             Set.of(ObjectKind.JOB, ObjectKind.REPLICATION, ObjectKind.NOTIFICATION);
 
+    /** Removing such an object loses no data, and no rights beyond those that it lists. */
+    private static final Set<ObjectKind> DEFINITIONS =
+            Set.of(
+                    ObjectKind.GROUP,
+                    ObjectKind.POOL,
+                    ObjectKind.ZONE,
+                    ObjectKind.VNET,
+                    ObjectKind.SUBNET,
+                    ObjectKind.SDN_CONTROLLER,
+                    ObjectKind.IPAM,
+                    ObjectKind.SDN_DNS,
+                    ObjectKind.FABRIC,
+                    ObjectKind.PCI_MAPPING,
+                    ObjectKind.USB_MAPPING,
+                    ObjectKind.DIRECTORY_MAPPING,
+                    ObjectKind.METRIC_SERVER,
+                    ObjectKind.CPU_MODEL);
+
     private final Change change;
-    private final List<ObjectKey> removed;
+    private final Set<ObjectKey> created;
+    private final Set<ObjectKey> removed;
 
     public MarkRules(Change change) {
         this.change = change;
-        this.removed =
-                change.files().stream()
-                        .flatMap(file -> file.objects().stream())
-                        .filter(it -> it.effect() == Effect.REMOVED && it.key().section().isEmpty())
-                        .map(ObjectChange::key)
-                        .toList();
+        this.created = keysWith(change, Effect.ADDED);
+        this.removed = keysWith(change, Effect.REMOVED);
+    }
+
+    private static Set<ObjectKey> keysWith(Change change, Effect effect) {
+        return change.files().stream()
+                .flatMap(file -> file.objects().stream())
+                .filter(object -> object.effect() == effect && object.key().section().isEmpty())
+                .map(ObjectChange::key)
+                .collect(Collectors.toSet());
     }
 
     /** The marks of all objects of the change together. */
@@ -74,7 +98,7 @@ public final class MarkRules {
             return marks;
         }
         marks.addAll(ofRights(object));
-        if (object.effect() == Effect.REMOVED
+        if ((object.effect() == Effect.REMOVED && !DEFINITIONS.contains(object.key().kind()))
                 || object.events().stream().anyMatch(MarkRules::isRemoval)) {
             marks.add(ChangeMark.REMOVAL);
         }
@@ -220,8 +244,16 @@ public final class MarkRules {
 
     // --- secrets --------------------------------------------------------------------------------
 
-    private static boolean changesSecret(ChangedObject object) {
-        ObjectKind kind = object.key().kind();
+    /**
+     * The password of a new storage is a part of its definition; that of a user lets somebody in.
+     */
+    private boolean changesSecret(ChangedObject object) {
+        ObjectKey key = object.key();
+        ObjectKind kind = key.kind();
+        boolean isLogin = kind == ObjectKind.USER || kind == ObjectKind.TOKEN;
+        if (!isLogin && (created.contains(key) || removed.contains(key))) {
+            return false;
+        }
         return object.has(Event.PasswordChanged.class)
                 || object.has(Event.SecretChanged.class)
                 || (object.effect() == Effect.CHANGED

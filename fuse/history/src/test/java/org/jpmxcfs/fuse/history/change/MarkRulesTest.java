@@ -55,6 +55,10 @@ class MarkRulesTest {
                     jobs.cfg $ vzdump: j~\tenabled 1 $ vzdump: j $ ''
                     jobs.cfg $ '' $ vzdump: j~\tenabled 0 $ ''
                     jobs.cfg $ vzdump: j~\tall 1 $ '' $ removal protection
+                    storage.cfg $ dir: s~\tpath /s $ '' $ removal
+                    sdn/vnets.cfg $ vnet: v~\tzone z $ '' $ ''
+                    user.cfg $ group:g::: $ '' $ ''
+                    user.cfg $ group:g:b@pve:: $ '' $ removal
                     replication.cfg $ local: 100-0 $ local: 100-0~\tdisable $ protection
                     notifications.cfg $ sendmail: m $ sendmail: m~\tdisable true $ protection
                     GUEST $ cores: 1~protection: yes $ cores: 1 $ protection
