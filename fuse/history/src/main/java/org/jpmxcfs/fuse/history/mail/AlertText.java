@@ -26,9 +26,13 @@ import org.jpmxcfs.fuse.proxmox.objects.ObjectChange.Effect;
 import org.jpmxcfs.fuse.proxmox.objects.ObjectKey;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.materializer.history.LateAuthor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The text of one alert: gaps, and the objects that have one of the wanted marks. */
 final class AlertText {
+    private static final Logger LOG = LoggerFactory.getLogger(AlertText.class);
+
     private static final int LINES_MAX = 200;
 
     private static final DateTimeFormatter TIME =
@@ -82,7 +86,20 @@ final class AlertText {
         }
     }
 
-    private void add(Change change) {
+    /** A change on which the code fails is a gap, so that it blocks no later alert. */
+    void add(Change change) {
+        try {
+            addMarked(change);
+        } catch (RuntimeException | StackOverflowError defect) {
+            long number = change.head().number();
+            LOG.warn("change {} cannot be examined; please report it", number, defect);
+            gaps.add(
+                    "change %d cannot be examined; see 'jpmxcfs history --steps'"
+                            .formatted(number));
+        }
+    }
+
+    private void addMarked(Change change) {
         Map<ObjectKey, Set<ChangeMark>> marks = new MarkRules(change).byObject();
         marks.values().forEach(ofObject -> ofObject.retainAll(wanted));
         marks.values().removeIf(Set::isEmpty);

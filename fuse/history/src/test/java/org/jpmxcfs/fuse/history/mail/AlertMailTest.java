@@ -16,7 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jpmxcfs.fuse.history.change.Change;
+import org.jpmxcfs.fuse.history.change.ChangeHead;
 import org.jpmxcfs.fuse.history.change.ChangeMark;
+import org.jpmxcfs.fuse.history.change.ChangeOrigin;
+import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
@@ -193,6 +197,31 @@ class AlertMailTest {
 
         assertEquals(List.of("1 gap"), subjects());
         assertTrue(mails().get(0).contains("were not examined"), mails()::toString);
+    }
+
+    @Test
+    void shouldReportAChangeOnWhichTheCodeFailsAsAGap() {
+        Optional<String> none = Optional.empty();
+        ChangeHead head =
+                new ChangeHead(
+                        9,
+                        Optional.empty(),
+                        8,
+                        0,
+                        0,
+                        "0",
+                        ClusterStory.VIM,
+                        ChangeOrigin.OTHER,
+                        none,
+                        Optional.empty(),
+                        "");
+        ChangedFile withoutPath =
+                new ChangedFile(none, none, 8, 9, false, Optional.empty(), List.of(), true);
+        AlertText text = new AlertText("node1", wanted, ZoneOffset.UTC);
+
+        text.add(new Change(head, List.of(withoutPath), Optional.empty(), List.of()));
+
+        assertEquals("jpmxcfs alert on node1: 1 gap", text.subject());
     }
 
     private void grant(int guest) throws IOException {
