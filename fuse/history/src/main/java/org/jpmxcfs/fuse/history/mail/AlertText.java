@@ -67,7 +67,7 @@ final class AlertText {
         for (Subscription.Delivery delivery : batch.deliveries()) {
             Change change = delivery.change();
             if (change.head().takeover().isPresent()) {
-                addTakeover(change, history.view().coverage().gaps());
+                addTakeover(change, history.gaps());
             } else {
                 add(change);
             }

@@ -27,6 +27,7 @@ import org.jpmxcfs.fuse.history.view.Blame;
 import org.jpmxcfs.fuse.history.view.ChangeContents;
 import org.jpmxcfs.fuse.history.view.ChangeQuery;
 import org.jpmxcfs.fuse.history.view.CompleteListing;
+import org.jpmxcfs.fuse.history.view.Coverage;
 import org.jpmxcfs.fuse.history.view.GuestFinder;
 import org.jpmxcfs.fuse.history.view.HistoryView;
 import org.jpmxcfs.fuse.history.view.QueryViews;
@@ -74,6 +75,11 @@ public final class HistoryReader implements AutoCloseable {
     HistoryReader(HistoryService service, ProgressListener progress) {
         this.service = service;
         this.progress = progress;
+    }
+
+    /** The periods that this history has not recorded, the oldest first. */
+    public List<Coverage.Gap> gaps() throws IOException {
+        return view().coverage().gaps();
     }
 
     // --- moments and subjects -------------------------------------------------------------------
