@@ -36,6 +36,12 @@ final class CompressedSegment implements SegmentBytes {
     /** More than any block has: a quarter MiB, a record, and Chronicle's own documents. */
     private static final int BLOCK_BYTES_MAX = 4 << 20;
 
+    /**
+     * How often both forms of a block are tried; the smaller one is used until the next trial.
+     * Delta coding wins where records are small, and loses on HA's status of many guests.
+     */
+    private static final int TRIAL_EVERY_BLOCKS = 32;
+
     private static final int MAGIC = 0x04088b1f; // gzip, deflated, with an extra field
     private static final short PLAIN = 0x504a; // "JP"
     private static final short DELTA = 0x444a; // "JD"
@@ -100,6 +106,7 @@ final class CompressedSegment implements SegmentBytes {
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
         try (SegmentBytes from = SegmentBytes.open(segment);
                 FileChannel to = FileChannel.open(target, StandardOpenOption.WRITE)) {
+            boolean isDelta = false;
             for (int i = 0; i < blocks.size(); i++) {
                 long startNanos = System.nanoTime();
                 Block block = blocks.get(i);
@@ -108,9 +115,17 @@ final class CompressedSegment implements SegmentBytes {
                     throw new IOException("the segment became shorter");
                 }
                 edit.apply(ByteBuffer.wrap(content, 0, length));
-                boolean isDelta = i > 0;
-                if (isDelta) {
+                boolean isTrial = i % TRIAL_EVERY_BLOCKS == 1;
+                if (isTrial || isDelta) {
                     delta.encode(content, length, coded);
+                }
+                if (isTrial) {
+                    compress(deflater, content, length, PLAIN, block.firstIndex(), member.clear());
+                    int plainBytes = member.remaining();
+                    compress(deflater, coded, length, DELTA, block.firstIndex(), member.clear());
+                    isDelta = member.remaining() < plainBytes;
+                }
+                if (isDelta) {
                     // Reading the copy back cannot show a difference: see decode.
                     byte[] restored = Arrays.copyOf(coded, length);
                     delta.decode(restored, length);
