@@ -31,7 +31,7 @@ public final class AuditChain {
 
     private final ChainFile file;
     private final UUID journal;
-    private final EntryHash hashes = new EntryHash();
+    private final EntryHash hashes;
     private final SecureRandom random = new SecureRandom();
     private int blockCount; // in the file
     private ChainBlock last; // null before the first
@@ -43,6 +43,7 @@ public final class AuditChain {
     private AuditChain(ChainFile file, Chain chain) {
         this.file = file;
         this.journal = chain.journal();
+        this.hashes = new EntryHash(chain.saltsTexts());
         adopt(chain);
     }
 
@@ -57,13 +58,28 @@ public final class AuditChain {
 
     /** Opens the chain of a journal, or begins one. It records a loss of entries and goes on. */
     public static AuditChain open(Path directory, ChronicleJournal entries) throws IOException {
+        return open(directory, entries, false);
+    }
+
+    /**
+     * As {@link #open}, but a new chain treats requests and log lines as contents: {@link
+     * #removeContents} prepares their removal, too. Releases without an archive cannot read it.
+     */
+    public static AuditChain openWithSaltedTexts(Path directory, ChronicleJournal entries)
+            throws IOException {
+        return open(directory, entries, true);
+    }
+
+    private static AuditChain open(Path directory, ChronicleJournal entries, boolean saltsTexts)
+            throws IOException {
         UUID journal = entries.id();
         ChainFile file = new ChainFile(directory);
         Optional<Chain> stored = file.read().filter(chain -> chain.journal().equals(journal));
         if (stored.isEmpty()) {
             byte[] start = new byte[Sha256.BYTES];
             new SecureRandom().nextBytes(start);
-            Chain fresh = new Chain(journal, entries.firstIndex() - 1, start, List.of());
+            Chain fresh =
+                    new Chain(journal, saltsTexts, entries.firstIndex() - 1, start, List.of());
             file.replace(fresh);
             file.begin(entries.lastIndex());
             return new AuditChain(file, fresh);
@@ -104,6 +120,11 @@ public final class AuditChain {
                 .filter(chain -> chain.journal().equals(journal))
                 .map(Chain::lastIndex)
                 .orElse(0L);
+    }
+
+    /** The newest hash of a stored chain; empty if there is none. */
+    public static Optional<ChainHead> headIn(Path journalDirectory) throws IOException {
+        return new ChainFile(journalDirectory).read().map(Chain::head);
     }
 
     public static Path directoryIn(Path journalDirectory) {
@@ -192,6 +213,7 @@ public final class AuditChain {
         Chain kept =
                 new Chain(
                         journal,
+                        chain.saltsTexts(),
                         chain.blocks().get(dropped - 1).lastIndex(),
                         chain.hashBefore(dropped),
                         chain.blocks().subList(dropped, chain.blocks().size()));

@@ -32,7 +32,7 @@ public final class ChainCheck implements AutoCloseable {
     private UUID journal;
     private EntrySource entries;
     private final TreeMap<Long, String> known = new TreeMap<>(); // hashes by index
-    private final EntryHash hashes = new EntryHash();
+    private final EntryHash hashes;
     private JournalReader reader; // null before the first entry
     private long nextIndex; // of the reader
     private long lastIndex; // of the last entry that fits
@@ -105,6 +105,7 @@ public final class ChainCheck implements AutoCloseable {
     public ChainCheck(Path directory) throws IOException {
         this.file = new ChainFile(directory);
         this.chain = file.read();
+        this.hashes = new EntryHash(chain.filter(Chain::saltsTexts).isPresent());
     }
 
     /**
@@ -302,7 +303,8 @@ public final class ChainCheck implements AutoCloseable {
             return hashes.contentDigest(value, entry);
         }
         byte[] content = RemovedContent.contentOf(entry);
-        if (content.length > 0 && !RemovedContent.isAll(content)) {
+        boolean hasLostText = hashes.saltsTexts() && RemovedText.isIn(entry);
+        if (content.length > 0 && !RemovedContent.isAll(content) && !hasLostText) {
             throw new Misfit(
                     "entry %d has a content that was to be removed; the daemon does it within a minute",
                     entry.index());

@@ -25,7 +25,8 @@ import org.jpmxcfs.log.util.Sha256;
  * Link}s: index (8 bytes), hash (32) and seal (32) of each.
  *
  * <p>The header: magic (4 bytes), format (4), identity of the journal (16), index before the first
- * block (8), hash of that entry (32). Numbers are big-endian.
+ * block (8), hash of that entry (32). Numbers are big-endian. The format is 2 if texts are
+ * {@linkplain EntryHash salted}.
  */
 final class ChainFile {
     private static final String DIRECTORY = ".audit"; // no file of a journal has this name
@@ -33,6 +34,7 @@ final class ChainFile {
     private static final String BEGUN = "begun";
     private static final int MAGIC = 0x4a50_4155; // "JPAU"
     private static final int FORMAT = 1;
+    private static final int FORMAT_WITH_SALTED_TEXTS = 2;
     private static final int HEADER_BYTES = 64;
 
     /** For each entry of a block, the digest of its content if that was removed, else its salt. */
@@ -50,7 +52,12 @@ final class ChainFile {
         static final int BYTES = Long.BYTES + 2 * Sha256.BYTES;
     }
 
-    record Chain(UUID journal, long startIndex, byte[] startHash, List<ChainBlock> blocks) {
+    record Chain(
+            UUID journal,
+            boolean saltsTexts,
+            long startIndex,
+            byte[] startHash,
+            List<ChainBlock> blocks) {
         byte[] hashBefore(int block) {
             return block == 0 ? startHash : blocks.get(block - 1).hash();
         }
@@ -89,7 +96,8 @@ final class ChainFile {
         } catch (NoSuchFileException missing) {
             return Optional.empty();
         }
-        if (in.remaining() < HEADER_BYTES || in.getInt() != MAGIC || in.getInt() != FORMAT) {
+        int format = in.remaining() < HEADER_BYTES || in.getInt() != MAGIC ? 0 : in.getInt();
+        if (format != FORMAT && format != FORMAT_WITH_SALTED_TEXTS) {
             throw new IOException(
                     path
                             + " is no hash chain that this version can read; move it away to"
@@ -103,7 +111,13 @@ final class ChainFile {
         while (in.remaining() >= ChainBlock.BYTES) {
             blocks.add(ChainBlock.decode(in));
         }
-        return Optional.of(new Chain(journal, startIndex, startHash, List.copyOf(blocks)));
+        return Optional.of(
+                new Chain(
+                        journal,
+                        format == FORMAT_WITH_SALTED_TEXTS,
+                        startIndex,
+                        startHash,
+                        List.copyOf(blocks)));
     }
 
     void replace(Chain chain) throws IOException {
@@ -112,7 +126,7 @@ final class ChainFile {
         }
         ByteBuffer out =
                 ByteBuffer.allocate(HEADER_BYTES + chain.blocks().size() * ChainBlock.BYTES);
-        out.putInt(MAGIC).putInt(FORMAT);
+        out.putInt(MAGIC).putInt(chain.saltsTexts() ? FORMAT_WITH_SALTED_TEXTS : FORMAT);
         out.putLong(chain.journal().getMostSignificantBits());
         out.putLong(chain.journal().getLeastSignificantBits());
         out.putLong(chain.startIndex()).put(chain.startHash());

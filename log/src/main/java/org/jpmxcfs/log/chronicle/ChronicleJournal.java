@@ -179,6 +179,11 @@ public final class ChronicleJournal implements Journal {
 
     // --- state ----------------------------------------------------------------------------------
 
+    /** The settings that it was opened with. */
+    public JournalConfig config() {
+        return config;
+    }
+
     /** Identity of this journal, chosen when it was created. */
     public UUID id() {
         return id;
@@ -437,6 +442,11 @@ public final class ChronicleJournal implements Journal {
     /** Number of the segment that began with the last restart; 0 if there is none any more. */
     public long restartSegment() {
         return segments.segments().restartNumber();
+    }
+
+    /** Whether it had entries before its first one, which were dropped. */
+    public boolean hasDroppedEntries() {
+        return segments.segments().hasDroppedEntries();
     }
 
     @Override

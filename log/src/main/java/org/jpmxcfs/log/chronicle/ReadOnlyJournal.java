@@ -220,6 +220,11 @@ public final class ReadOnlyJournal implements EntrySource, AutoCloseable {
         return JournalStat.of(directory, segments, Segment::compressedBytes, newestBytes, last);
     }
 
+    /** Whether it had entries before its first one, which were dropped. */
+    public boolean hasDroppedEntries() {
+        return segments.hasDroppedEntries();
+    }
+
     /** Lets the writer delete segments from now on. Reading an entry of those then fails. */
     public void unlock() {
         lock.close();

@@ -342,10 +342,6 @@ final class SegmentStore implements SegmentReader.Source {
     /**
      * Replaces entries in the bytes of an ended segment. Each replacement takes as many bytes as
      * its entry, so all positions stay valid.
-     *
-     * <p>That saves no space: a compressed segment without the status files of an idle HA cluster
-     * is only 7 % smaller. And no entry can be left out, because each steps the version of the
-     * tree.
      */
     private static final class Rewriter {
         private final UnaryOperator<Entry> edit;

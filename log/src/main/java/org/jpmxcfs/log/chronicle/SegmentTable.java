@@ -177,6 +177,14 @@ final class SegmentTable {
                 .orElse(0);
     }
 
+    /** Whether the oldest segment continues one that was deleted. */
+    boolean hasDroppedEntries() {
+        return !isEmpty()
+                && firstIndex() > 1
+                && all.get(0).start().number() > 1
+                && restartNumber() == 0;
+    }
+
     /** How many segments below {@code number} hold only entries before {@code index}. */
     int droppableCount(long index, long number) {
         int count = 0;
