@@ -74,6 +74,7 @@ public final class Materializer implements AutoCloseable {
     private final Object flushLock = new Object(); // one flush or install
     private final Object lock = new Object(); // guards the tree and all fields below
 
+    private volatile Runnable beforeInstall = () -> {};
     private Changes drained; // not stored yet, or null; guarded by flushLock
     private long reportedIndex; // to the checkpoint listener; guarded by flushLock
     private final FlushSchedule schedule;
@@ -544,6 +545,11 @@ public final class Materializer implements AutoCloseable {
         return baseLock;
     }
 
+    /** Sets what runs before each {@link #install}, while the journal still leads to the tree. */
+    public void beforeInstall(Runnable task) {
+        beforeInstall = task;
+    }
+
     /**
      * Copies the whole state, as of this call or a little later, while entries are applied. Returns
      * the last entry that the copy, of mode 0600, holds.
@@ -567,6 +573,7 @@ public final class Materializer implements AutoCloseable {
      * the caller continues after {@code index}.
      */
     public void install(Path snapshot, long index) throws IOException {
+        beforeInstall.run();
         synchronized (stateLock) {
             replaceState(snapshot, index);
             hotFiles.lastingAt(index);

@@ -112,6 +112,19 @@ public final class HistoryIndex {
         return new HistoryIndex(directory, journalId, floor, parts, source);
     }
 
+    /**
+     * A copy for searches that begins with the index of an archive. It has no stored states, and
+     * does not get the parts that are added to this index.
+     */
+    HistoryIndex after(HistoryIndex archived) {
+        List<IndexPart> all = new ArrayList<>();
+        archived.parts.stream()
+                .filter(part -> part.firstIndex() <= floor)
+                .forEach(part -> all.add(part.limitedTo(0, floor)));
+        parts.forEach(part -> all.add(part.limitedTo(floor + 1, Long.MAX_VALUE)));
+        return new HistoryIndex(null, journalId, archived.floor, all, journal);
+    }
+
     /** Adds a part at the end, in place of {@code before} unless that is null. */
     void add(IndexPart next, IndexPart before) {
         if (before != null) {

@@ -9,7 +9,6 @@ import java.util.UUID;
 import java.util.function.LongPredicate;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.EntrySource;
-import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
@@ -108,7 +107,7 @@ public final class HistoryIndexer {
             try (Replayer replayer = timeline.at(from, ProgressListener.NONE)) {
                 boolean isMade =
                         replayer.tree().nodeCount() <= TREE_NODES_MAX
-                                && make(replayer, entries, journalId, timeline);
+                                && make(replayer, journalId, timeline);
                 seenTo = isMade ? replayer.tree().appliedIndex() : timeline.lastIndex();
                 return isMade;
             }
@@ -178,35 +177,37 @@ public final class HistoryIndexer {
         return isAny;
     }
 
-    private boolean make(Replayer replayer, EntrySource entries, UUID journalId, Timeline timeline)
-            throws IOException {
+    private boolean make(Replayer replayer, UUID journalId, Timeline timeline) throws IOException {
         Tree tree = replayer.tree();
-        long first = tree.appliedIndex() + 1;
-        IndexPart.Builder part = new IndexPart.Builder(first);
+        IndexPart.Builder part = new IndexPart.Builder(tree.appliedIndex() + 1);
+        long count = 0;
         long bytes = 0;
         RecordPosition end = null;
-        try (JournalReader journal =
-                entries.reader(first, timeline.historyIndex().placeBehind(first - 1))) {
-            while (tree.appliedIndex() < timeline.lastIndex()
-                    && (tree.openTransfer() != null
-                            || tree.appliedIndex() - first + 1 < 2L * entriesMin
-                                    && bytes < PART_BYTES_MAX)) {
-                Entry entry = journal.next();
-                if (entry == null) {
-                    return false; // it was truncated meanwhile
-                }
-                end = journal.position();
-                part.apply(entry, end, replayer);
-                bytes += ENTRY_BYTES + dataBytes(entry.mutation());
+        while (tree.appliedIndex() < timeline.lastIndex()
+                && (tree.openTransfer() != null
+                        || (count < 2L * entriesMin && bytes < PART_BYTES_MAX))) {
+            Entry entry = replayer.next();
+            if (entry == null) {
+                return false; // it was truncated meanwhile
             }
+            end = replayer.position();
+            part.apply(entry, end, replayer);
+            count++;
+            bytes += ENTRY_BYTES + dataBytes(entry.mutation());
         }
         long last = tree.appliedIndex();
-        boolean isWorthIt = last - first + 1 >= entriesMin || bytes >= PART_BYTES_MAX;
+        boolean isWorthIt = count >= entriesMin || bytes >= PART_BYTES_MAX;
         // A stored state has no transfer that is not committed yet.
         if (!isWorthIt || tree.openTransfer() != null) {
             return false;
         }
-        write(part.stored(journalId, last, end, frequentMin), tree, journalId);
+        part.nameFromLater(timeline, last, end);
+        int omittedFrom = frequentMin;
+        if (timeline.isArchive()) {
+            Skip.advance(tree, last); // the index cannot locate the contents of status files
+            omittedFrom = Integer.MAX_VALUE; // a part spans months
+        }
+        write(part.stored(journalId, last, end, omittedFrom), tree, journalId);
         thinStates();
         return true;
     }

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Coded;
@@ -72,6 +73,11 @@ final class IndexPart {
     private static final int IS_OMITTED = 2;
     private static final int COUNT_SHIFT = 2;
 
+    /**
+     * How far behind a part the authors of its changes are searched: a minute of a large cluster.
+     */
+    static final int LATE_AUTHOR_ENTRIES = 2 << 10;
+
     private static final int UNKNOWN_AUTHOR = 0; // its number; it has no process
 
     /** About as many names as one search reads. */
@@ -80,6 +86,8 @@ final class IndexPart {
     private static final int FILTER_BITS_A_NAME = 32;
 
     private final ByteBuffer bytes;
+    private final long firstIndex;
+    private final long lastIndex;
     private final int nameCount;
     private final int placesAt; // of the names, by number
     private List<Author> authors; // null until the part was checked
@@ -92,7 +100,13 @@ final class IndexPart {
     record LocatedChange(PathChange change, RecordPosition place, boolean isWhole) {}
 
     private IndexPart(ByteBuffer bytes) {
+        this(bytes, bytes.getLong(RANGE_AT), bytes.getLong(RANGE_AT + Long.BYTES));
+    }
+
+    private IndexPart(ByteBuffer bytes, long firstIndex, long lastIndex) {
         this.bytes = bytes;
+        this.firstIndex = firstIndex;
+        this.lastIndex = lastIndex;
         this.nameCount = bytes.getInt(NAME_COUNT_AT);
         this.placesAt = bytes.limit() - 2 * nameCount * Integer.BYTES;
     }
@@ -162,11 +176,18 @@ final class IndexPart {
     }
 
     long firstIndex() {
-        return bytes.getLong(RANGE_AT);
+        return firstIndex;
     }
 
     long lastIndex() {
-        return bytes.getLong(RANGE_AT + Long.BYTES);
+        return lastIndex;
+    }
+
+    /** This part without the changes outside a range. Its names and times stay as they are. */
+    IndexPart limitedTo(long first, long last) {
+        return first <= firstIndex && last >= lastIndex
+                ? this
+                : new IndexPart(bytes, Math.max(first, firstIndex), Math.min(last, lastIndex));
     }
 
     RecordPosition end() {
@@ -251,12 +272,14 @@ final class IndexPart {
 
     /** The changes at these positions, as those of a path. */
     private Stream<LocatedChange> located(IntStream rows, String path) {
-        return rows.mapToObj(row -> located(bytes.duplicate().position(row), path));
+        return rows.mapToObj(row -> located(bytes.duplicate().position(row), path))
+                .filter(found -> found.change().index() >= firstIndex)
+                .filter(found -> found.change().index() <= lastIndex);
     }
 
     private LocatedChange located(ByteBuffer in, String seenAt) {
         int head = in.get();
-        long index = firstIndex() + PackedNumbers.get(in);
+        long index = bytes.getLong(RANGE_AT) + PackedNumbers.get(in);
         long timeMillis = startMillis() + PackedNumbers.getSigned(in);
         int origin = (int) PackedNumbers.get(in);
         int author = (int) PackedNumbers.get(in);
@@ -493,7 +516,30 @@ final class IndexPart {
             }
         }
 
-        /** Changes that are in an earlier part stay without their user. */
+        /**
+         * Gives the changes the authors that the next entries name.
+         *
+         * @param end the position of the part's last entry; may be null
+         */
+        void nameFromLater(Timeline timeline, long lastIndex, RecordPosition end)
+                throws IOException {
+            if (lastIndex >= timeline.lastIndex()) {
+                return;
+            }
+            // A short part has large entries, and so may the next one.
+            long count = Math.min(LATE_AUTHOR_ENTRIES, lastIndex - firstIndex + 1);
+            try (JournalReader later = timeline.source().reader(lastIndex + 1, end)) {
+                for (int i = 0; i < count; i++) {
+                    Entry entry = later.next();
+                    if (entry == null || entry.index() > timeline.lastIndex()) {
+                        return;
+                    }
+                    LateAuthor.of(entry).ifPresent(this::name);
+                }
+            }
+        }
+
+        /** Changes that are in an earlier part stay as they are. */
         private void name(LateAuthor late) {
             for (int i = changes.size() - 1;
                     i >= 0 && changes.get(i).change().index() >= late.firstIndex();

@@ -113,6 +113,9 @@ final class IndexedContents {
                         ? fromTree(change.index(), name, path, writes)
                         : file(path, row, writes);
             }
+            if (timeline.isArchive() && BackgroundPaths.isEphemeral(change.path())) {
+                return fromTree(change.index(), name, path, writes); // its writes were omitted
+            }
             if (change.kind() == PathChange.Kind.WRITE
                     || change.kind() == PathChange.Kind.TRUNCATE) {
                 writes.addFirst(located);
@@ -123,7 +126,7 @@ final class IndexedContents {
             name = change.movesTo(name) ? change.path() : name;
             located = changes.changeBefore(name, change.index());
         }
-        return fromTree(timeline.baseIndex(), name, path, writes);
+        return fromTree(timeline.journalBaseIndex(), name, path, writes);
     }
 
     private Optional<PathVersion> file(String path, byte[] start, Deque<LocatedChange> writes)
@@ -157,16 +160,24 @@ final class IndexedContents {
     }
 
     private Map<Long, byte[]> transferred(PathChange transfer) throws IOException {
+        if (Archiver.isGap(transfer.takeover().begun())) {
+            return Map.of(); // its rows are no entries
+        }
         Map<Long, byte[]> rows = transferred.get(transfer.index());
         if (rows == null) {
             rows = new HashMap<>();
             long count = transfer.takeover().put() + (long) transfer.takeover().removed();
-            long first = Math.max(timeline.baseIndex() + 1, transfer.index() - count - OTHER_PARTS);
+            long first =
+                    Math.max(
+                            timeline.journalBaseIndex() + 1,
+                            transfer.index() - count - OTHER_PARTS);
             boolean hasBegun = false;
             long bytes = 0;
             try (JournalReader reader = timeline.source().reader(first, null)) {
-                for (long index = first; index < transfer.index(); index++) {
-                    Mutation part = reader.next().mutation();
+                for (Entry entry = reader.next();
+                        entry.index() < transfer.index();
+                        entry = reader.next()) {
+                    Mutation part = entry.mutation();
                     if (part instanceof Transfer.Begun) {
                         hasBegun = true;
                         rows.clear();

@@ -30,7 +30,9 @@ public final class LiveHistory implements AutoCloseable {
     /** How many entries after the last wanted one can complete an atomic write. */
     private static final int COMPLETION_ENTRIES_MAX = 256;
 
-    private final HistoryIndex index;
+    private final Timeline timeline;
+    private final HistoryIndex index; // of the journal
+    private HistoryIndex whole; // with the archive's; null until a question needs it
     private final Replayer replayer;
     private final long baseIndex;
     private final long openedAt; // the last entry at that moment
@@ -39,6 +41,7 @@ public final class LiveHistory implements AutoCloseable {
     private int indexedRevision; // of that part
 
     private LiveHistory(Timeline timeline, Replayer replayer, long last) {
+        this.timeline = timeline;
         this.index = timeline.historyIndex().with(timeline);
         this.baseIndex = timeline.baseIndex();
         this.replayer = replayer;
@@ -52,7 +55,7 @@ public final class LiveHistory implements AutoCloseable {
      */
     public static LiveHistory open(Timeline timeline, long last, ProgressListener progress)
             throws IOException {
-        long from = Math.max(timeline.baseIndex(), timeline.historyIndex().through());
+        long from = Math.max(timeline.journalBaseIndex(), timeline.historyIndex().through());
         Replayer replayer = timeline.at(from, ProgressListener.NONE);
         LiveHistory history = new LiveHistory(timeline, replayer, last);
         try {
@@ -71,14 +74,15 @@ public final class LiveHistory implements AutoCloseable {
         long first = replayer.tree().appliedIndex();
         while (replayer.tree().appliedIndex() < last) {
             if (newest.changeCount() == PART_CHANGES_MAX) {
-                index();
+                newest.nameFromLater(timeline, replayer.tree().appliedIndex(), replayer.position());
+                addToIndex();
                 beginPart();
             }
             Entry entry = replayer.next(last);
             newest.apply(entry, replayer.position(), replayer);
             progress.advance(entry.index() - first, last - first);
         }
-        index();
+        addToIndex();
         replayer.handOver(); // frees what was replaced
     }
 
@@ -88,10 +92,11 @@ public final class LiveHistory implements AutoCloseable {
         indexedRevision = 0;
     }
 
-    private void index() {
+    private void addToIndex() {
         if (newest.revision() > indexedRevision) {
             IndexPart part = newest.whole(replayer.tree().appliedIndex());
             index.add(part, newestPart);
+            whole = null;
             newestPart = part;
             indexedRevision = newest.revision();
         }
@@ -109,6 +114,24 @@ public final class LiveHistory implements AutoCloseable {
 
     public HistoryIndex searched() {
         return index;
+    }
+
+    /** The index of the whole history. */
+    private HistoryIndex index() {
+        if (whole == null) {
+            whole = timeline.archive().map(this::indexOf).map(index::after).orElse(index);
+        }
+        return whole;
+    }
+
+    private HistoryIndex indexOf(Timeline archive) {
+        try {
+            long last = timeline.journalBaseIndex() + IndexPart.LATE_AUTHOR_ENTRIES;
+            return archive.historyUpTo(Math.min(last, archive.lastIndex()), ProgressListener.NONE)
+                    .index;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public NodeNames nodes() {
@@ -134,7 +157,7 @@ public final class LiveHistory implements AutoCloseable {
     }
 
     private List<PathChange> newest(String path, long before, int max, Selection wanted) {
-        boolean isDirectory = index.wasDirectory(path);
+        boolean isDirectory = index().wasDirectory(path);
         RenameTracker file = new RenameTracker(path);
         // The rename of a temporary file may follow the last wanted entry.
         int later = before == Long.MAX_VALUE ? 0 : COMPLETION_ENTRIES_MAX;
@@ -143,10 +166,10 @@ public final class LiveHistory implements AutoCloseable {
         while (true) {
             List<PathChange> found =
                     isDirectory
-                            ? index.within(path, 0, end, count, wanted)
+                            ? index().within(path, 0, end, count, wanted)
                             : file.changes(end, count, wanted.by());
             List<PathChange> changes =
-                    AtomicWrites.combine(found, index::before).stream()
+                    AtomicWrites.combine(found, index()::before).stream()
                             .filter(change -> change.index() < before)
                             .toList();
             if (changes.size() >= max || found.size() < count) {
@@ -163,7 +186,7 @@ public final class LiveHistory implements AutoCloseable {
     public List<PathChange> renames(
             String directory, long before, int max, Predicate<PathChange> isWanted)
             throws IOException {
-        return read(() -> index.renames(directory, before, max, isWanted));
+        return read(() -> index().renames(directory, before, max, isWanted));
     }
 
     /**
@@ -186,15 +209,17 @@ public final class LiveHistory implements AutoCloseable {
         long start = after - COMPLETION_ENTRIES_MAX; // a change may begin there
         long end = Math.max(last, last + COMPLETION_ENTRIES_MAX);
         Completion completion = new Completion(out);
-        boolean isDirectory = index.wasDirectory(path);
+        boolean isDirectory = index().wasDirectory(path);
         Deque<Period> periods =
                 isDirectory ? new ArrayDeque<>() : new RenameTracker(path).walk(start, any -> true);
-        for (IndexPart part : index.parts()) {
+        for (IndexPart part : index().parts()) {
             if (part.lastIndex() >= start && part.firstIndex() <= end) {
                 List<PathChange> changes =
                         isDirectory
-                                ? index.within(part, path, wanted)
-                                : periods.stream().flatMap(in -> in.changes(part, index)).toList();
+                                ? index().within(part, path, wanted)
+                                : periods.stream()
+                                        .flatMap(in -> in.changes(part, index()))
+                                        .toList();
                 if (!completion.add(changes, part.lastIndex())) {
                     return;
                 }
@@ -237,16 +262,16 @@ public final class LiveHistory implements AutoCloseable {
     public PathChange changeWith(String path, long entry) throws IOException {
         return read(
                 () -> {
-                    PathChange change = entry <= baseIndex ? null : index.after(path, entry - 1);
+                    PathChange change = entry <= baseIndex ? null : index().after(path, entry - 1);
                     while (change != null && !isPartOf(change, path, entry)) {
-                        change = index.after(path, change.index());
+                        change = index().after(path, change.index());
                     }
                     return change;
                 });
     }
 
     private boolean isPartOf(PathChange change, String path, long entry) {
-        PathChange step = change.movesTo(path) ? index.before(change.path(), entry + 1) : change;
+        PathChange step = change.movesTo(path) ? index().before(change.path(), entry + 1) : change;
         return change.index() == entry || step != null && step.index() == entry;
     }
 
@@ -254,8 +279,8 @@ public final class LiveHistory implements AutoCloseable {
     public List<PathChange> transfers() throws IOException {
         return read(
                 () ->
-                        index.parts().stream()
-                                .flatMap(part -> index.changesOf(part, ""))
+                        index().parts().stream()
+                                .flatMap(part -> index().changesOf(part, ""))
                                 .filter(change -> change.takeover() != null)
                                 .toList());
     }
@@ -269,10 +294,10 @@ public final class LiveHistory implements AutoCloseable {
     /** The newest changes after an entry. */
     public News after(long entry, int max) throws IOException {
         List<PathChange> all =
-                read(() -> index.within("", entry, Long.MAX_VALUE, max, Selection.ALL));
+                read(() -> index().within("", entry, Long.MAX_VALUE, max, Selection.ALL));
         List<PathChange> found = all.subList(Math.max(0, all.size() - max), all.size());
         long reach = found.size() < max ? baseIndex : found.get(0).index() - 1;
-        return new News(AtomicWrites.combine(found, index::before), Math.max(entry, reach));
+        return new News(AtomicWrites.combine(found, index()::before), Math.max(entry, reach));
     }
 
     /** Runs a query. From inside streams, the index reports unchecked what it cannot read. */
@@ -300,7 +325,7 @@ public final class LiveHistory implements AutoCloseable {
         boolean add(List<PathChange> next, long last) {
             pending.addAll(next);
             long end = last == Long.MAX_VALUE ? last : last - COMPLETION_ENTRIES_MAX;
-            for (PathChange change : AtomicWrites.combine(pending, index::before)) {
+            for (PathChange change : AtomicWrites.combine(pending, index()::before)) {
                 if (change.index() > passed && change.index() <= end && !out.test(change)) {
                     return false;
                 }
@@ -361,7 +386,7 @@ public final class LiveHistory implements AutoCloseable {
             String last = lastName();
             String name = last;
             long end = Long.MAX_VALUE;
-            PathChange change = index.before(name, end);
+            PathChange change = index().before(name, end);
             while (change != null && change.index() > after && out.test(change)) {
                 String earlier = nameBefore(change, name, last);
                 if (!earlier.equals(name)) {
@@ -369,7 +394,7 @@ public final class LiveHistory implements AutoCloseable {
                     name = earlier;
                     end = change.index() - 1;
                 }
-                change = index.before(name, change.index());
+                change = index().before(name, change.index());
             }
             periods.addFirst(new Period(name, after + 1, end));
             return periods;
@@ -390,7 +415,7 @@ public final class LiveHistory implements AutoCloseable {
          */
         private String lastName() {
             String name = path;
-            PathChange change = index.before(path, Long.MAX_VALUE);
+            PathChange change = index().before(path, Long.MAX_VALUE);
             while (change != null) {
                 if (change.movesFrom(name)) {
                     name = change.target();
@@ -398,7 +423,7 @@ public final class LiveHistory implements AutoCloseable {
                 } else if (name.equals(path)) {
                     return path;
                 }
-                change = index.after(name, change.index());
+                change = index().after(name, change.index());
             }
             return name;
         }

@@ -2,6 +2,7 @@ package org.jpmxcfs.materializer.history;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.jpmxcfs.log.util.UserException;
 
 /**
  * Reads single files of past states without replaying those, however long the history is. It keeps
@@ -12,16 +13,26 @@ public final class PastFiles {
     private final Timeline timeline;
     private final ProgressListener progress;
     private final IndexedContents contents;
+    private final Optional<PastFiles> archived;
 
     public PastFiles(Timeline timeline, ProgressListener progress) {
         this.timeline = timeline;
         this.progress = progress;
         this.contents = new IndexedContents(timeline);
+        this.archived = timeline.archive().map(archive -> new PastFiles(archive, progress));
     }
 
-    /** What was at a path after an entry; empty if nothing was. */
+    /**
+     * What was at a path after an entry; empty if nothing was.
+     *
+     * @throws UserException for a lock or a status file of HA in an archived state
+     */
     public Optional<PathVersion> at(String path, long index) throws IOException {
         timeline.requireHeld(index);
+        if (timeline.isArchived(index)) {
+            timeline.requireKept(path, index);
+            return archived.orElseThrow().at(path, index);
+        }
         if (path.isEmpty()) {
             return Optional.of(new PathVersion(path, Optional.empty()));
         }

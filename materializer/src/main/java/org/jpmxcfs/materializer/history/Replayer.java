@@ -15,7 +15,12 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Changes;
 import org.jpmxcfs.materializer.tree.Tree;
 
-/** Applies the entries of a journal to a tree, one by one. One thread. */
+/**
+ * Applies the entries of a journal to a tree, one by one. One thread.
+ *
+ * <p>In an {@linkplain ArchivedEntries archive}, reading an entry also moves the tree over the
+ * omitted ones before it. Where the journal takes over from the archive, the tree is exchanged.
+ */
 public final class Replayer implements AutoCloseable {
     /**
      * Pending changes that trigger a call of the sink, in bytes. Until then they are held in
@@ -28,9 +33,18 @@ public final class Replayer implements AutoCloseable {
         void store(Changes changes) throws IOException;
     }
 
-    private final Tree tree;
-    private final JournalReader reader;
+    /** Opens the replayer that continues after an archive. */
+    @FunctionalInterface
+    interface Successor {
+        Replayer open() throws IOException;
+    }
+
+    private Tree tree;
+    private JournalReader reader;
     private final Sink sink;
+    private Entry ahead; // read from an archive, and beyond the end that was wanted; mostly null
+    private long seamIndex = Long.MAX_VALUE; // the last entry before the successor's
+    private Successor successor;
     private boolean isDirectoryChanged;
 
     /** Starts from the state of {@code tree}; the reader is at the entry after it. */
@@ -40,13 +54,41 @@ public final class Replayer implements AutoCloseable {
         this.sink = sink;
     }
 
+    /** Continues with another replayer after an entry. */
+    Replayer followedBy(long index, Successor next) {
+        seamIndex = index;
+        successor = next;
+        return this;
+    }
+
+    /** The tree. It may be another one after {@link #next}. */
     public Tree tree() {
         return tree;
     }
 
+    /** Whether the tree comes from an archive, and so may lack HA's status files. */
+    public boolean isInArchive() {
+        return reader instanceof ArchivedEntries.Reader;
+    }
+
     /** The next entry, to be passed to {@link #apply}; null if the journal has none yet. */
     public Entry next() throws IOException {
-        Entry entry = reader.next();
+        return nextUpTo(Long.MAX_VALUE);
+    }
+
+    private Entry nextUpTo(long end) throws IOException {
+        leaveArchive();
+        Entry entry = ahead == null ? reader.next() : ahead;
+        ahead = null;
+        if (entry != null && reader instanceof ArchivedEntries.Reader archived) {
+            long last = Math.min(end, seamIndex);
+            if (entry.index() > last) {
+                ahead = entry;
+                Skip.advance(tree, last - 1);
+                return new Entry(last, 0, 0, 0, entry.timeMillis(), new Mutation.TermOpened());
+            }
+            archived.prepare(tree, entry);
+        }
         if (entry != null && entry.index() != tree.appliedIndex() + 1) {
             throw new UserException(
                     "entries from %s on were replaced by others while they were read; try it again"
@@ -55,14 +97,29 @@ public final class Replayer implements AutoCloseable {
         return entry;
     }
 
+    /** Continues with the journal's tree, if the last entry of an archive has been applied. */
+    public void leaveArchive() throws IOException {
+        if (tree.appliedIndex() == seamIndex) {
+            Replayer next = successor.open();
+            reader.close();
+            tree = next.tree;
+            reader = next.reader;
+            ahead = null;
+            seamIndex = Long.MAX_VALUE;
+        }
+    }
+
     /** The position of the entry that was read last; null if it is unknown. */
     RecordPosition position() {
         return reader.position();
     }
 
-    /** The next entry, which must exist, because entry {@code end} does. */
-    Entry next(long end) throws IOException {
-        Entry entry = next();
+    /**
+     * The next entry, which must exist, because entry {@code end} does. If an archive has omitted
+     * all entries up to that one, it is a substitute without effect.
+     */
+    public Entry next(long end) throws IOException {
+        Entry entry = nextUpTo(end);
         if (entry == null) {
             throw new UserException(
                     "the journal ends at entry " + tree.appliedIndex() + ", before entry " + end);
@@ -72,7 +129,7 @@ public final class Replayer implements AutoCloseable {
 
     public Outcome apply(Entry entry) throws IOException {
         try {
-            Outcome outcome = tree.apply(entry);
+            Outcome outcome = tree.apply(isInArchive() ? withoutRequestId(entry) : entry);
             if (tree.pendingBytes() > PENDING_BYTES_MAX) {
                 handOver();
             }
@@ -80,6 +137,18 @@ public final class Replayer implements AutoCloseable {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    /** An archive has no repeated requests, and too few of the others for the tree's ledger. */
+    private static Entry withoutRequestId(Entry entry) {
+        return new Entry(
+                entry.index(),
+                entry.term(),
+                entry.origin(),
+                0,
+                entry.timeMillis(),
+                entry.by(),
+                entry.mutation());
     }
 
     // --- what entries change --------------------------------------------------------------------

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.JournalReader;
-import org.jpmxcfs.log.RecordPosition;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The states of a journal, from the one that it starts with. Another process may append to the
  * journal meanwhile. One thread.
+ *
+ * <p>A timeline can {@linkplain #extendBy begin with an archive}, which is a timeline of its own.
+ * The states from the journal's base on never depend on the archive.
  */
 public final class Timeline implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
@@ -45,6 +48,7 @@ public final class Timeline implements AutoCloseable {
     private final TimeLookup times;
     private long lastIndex;
     private LiveHistory history; // null until it is needed
+    private Timeline archive; // null if the history begins with the journal
 
     private Timeline(
             EntrySource entries,
@@ -97,9 +101,44 @@ public final class Timeline implements AutoCloseable {
         }
     }
 
+    /**
+     * Lets the history begin with an archive, if that begins earlier and reaches the journal's
+     * base. Call it before the first question. The archive is not closed by this timeline.
+     */
+    public void extendBy(Timeline archived) {
+        if (archived.baseIndex < baseIndex && archived.lastIndex >= baseIndex) {
+            archive = archived;
+        }
+    }
+
     /** Index of the last entry of the oldest available state; 0 for an empty tree. */
     public long baseIndex() {
+        return archive == null ? baseIndex : archive.baseIndex;
+    }
+
+    /** As {@link #baseIndex}, but without the archive. */
+    public long journalBaseIndex() {
         return baseIndex;
+    }
+
+    /** Whether the base was advanced over entries that are still there, and about to be deleted. */
+    public boolean isBaseAdvanced() throws JournalException {
+        return entries.firstIndex() <= baseIndex;
+    }
+
+    /** Whether the state after an entry comes from the archive, and so lacks HA's status files. */
+    public boolean isArchived(long index) {
+        return archive != null && index < baseIndex;
+    }
+
+    /** The archive; empty if the history begins with the journal. */
+    Optional<Timeline> archive() {
+        return Optional.ofNullable(archive);
+    }
+
+    /** Whether this is the timeline of an archive. */
+    boolean isArchive() {
+        return entries instanceof ArchivedEntries;
     }
 
     /** Index of the last entry when this timeline was opened, or as set by {@link #endAt}. */
@@ -143,16 +182,19 @@ public final class Timeline implements AutoCloseable {
             return lastIndex;
         }
         long found = times.find(timeMillis, future, lastIndex);
-        if (found <= baseIndex) {
+        if (found <= baseIndex && archive != null) {
+            found = Math.min(baseIndex, archive.times.find(timeMillis, future, baseIndex));
+        }
+        if (found <= baseIndex()) {
             throw new UserException(
                     "%s: give a later time, or %d for its oldest entry"
-                            .formatted(describeBeginning(), baseIndex));
+                            .formatted(describeBeginning(), baseIndex()));
         }
         return found;
     }
 
     private String describeBeginning() throws IOException {
-        if (lastIndex == baseIndex) {
+        if (lastIndex == baseIndex()) {
             return "the history is empty";
         }
         try (JournalReader reader = entries()) {
@@ -164,7 +206,21 @@ public final class Timeline implements AutoCloseable {
     /** The state as of one entry, in memory. The replayer can continue from there. */
     public Replayer at(long index, ProgressListener progress) throws IOException {
         requireHeld(index);
-        return replayed(historyIndex.stateUpTo(index), index, progress);
+        return isArchived(index)
+                ? archive.replayerInto(this, index, baseIndex, progress)
+                : replayed(historyIndex.stateUpTo(index), index, progress);
+    }
+
+    /**
+     * A replayer of this archive that continues in its journal.
+     *
+     * @param seamIndex the last entry to take from the archive; both must hold it
+     */
+    public Replayer replayerInto(
+            Timeline journal, long index, long seamIndex, ProgressListener progress)
+            throws IOException {
+        return at(index, progress)
+                .followedBy(seamIndex, () -> journal.at(seamIndex, ProgressListener.NONE));
     }
 
     /**
@@ -212,7 +268,7 @@ public final class Timeline implements AutoCloseable {
         }
     }
 
-    /** A replayer in memory that starts from the oldest state. */
+    /** A replayer in memory that starts from the journal's base. */
     public Replayer replayer() throws IOException {
         // Contents that are not in the base are only in memory, so none may be evicted.
         TreeLoader loader = new TreeLoader();
@@ -220,7 +276,7 @@ public final class Timeline implements AutoCloseable {
             base.load(loader);
         }
         Tree tree = loader.load(inode -> base.read(inode), new LockTable(() -> 0), Long.MAX_VALUE);
-        return new Replayer(tree, entries(), changes -> {});
+        return new Replayer(tree, entries.reader(baseIndex + 1), changes -> {});
     }
 
     private Replayer replayerFrom(StateFile state, ContentSource contents) throws IOException {
@@ -248,16 +304,18 @@ public final class Timeline implements AutoCloseable {
 
     /** Reads a part of the index from the journal, with all changes after the oldest state. */
     IndexPart readPart(long from, long last) throws IOException {
+        if (isArchived(last - 1)) {
+            return archive.readPart(from, last);
+        }
         long first = Math.max(from, baseIndex + 1);
-        RecordPosition near = historyIndex.placeBehind(first - 1);
         IndexPart.Builder part = new IndexPart.Builder(first);
-        try (Replayer replayer = replayerOfSizes(first - 1, last);
-                JournalReader reader = entries.reader(first, near)) {
+        try (Replayer replayer = replayerOfSizes(first - 1, last)) {
             replayer.to(first - 1, ProgressListener.NONE);
             while (replayer.tree().appliedIndex() < last) {
-                Entry entry = reader.next();
-                part.apply(entry, reader.position(), replayer);
+                Entry entry = replayer.next(last);
+                part.apply(entry, replayer.position(), replayer);
             }
+            part.nameFromLater(this, last, replayer.position());
             return part.whole(last);
         }
     }
@@ -277,15 +335,45 @@ public final class Timeline implements AutoCloseable {
         return entries;
     }
 
-    /** All entries after the oldest state. */
+    /** All entries after the oldest state; of an archive, those that it has kept. */
     public JournalReader entries() throws IOException {
-        return entries.reader(baseIndex + 1);
+        return entriesFrom(baseIndex() + 1);
+    }
+
+    /** The entries from an index on; of an archive, those that it has kept. */
+    public JournalReader entriesFrom(long index) throws IOException {
+        if (!isArchived(index - 1)) {
+            return entries.reader(index);
+        }
+        JournalReader archived = archive.entries.reader(index);
+        return new JournalReader() {
+            private JournalReader reader = archived;
+
+            @Override
+            public Entry next() throws JournalException {
+                Entry entry = reader.next();
+                if (reader == archived && (entry == null || entry.index() > baseIndex)) {
+                    reader = entries.reader(baseIndex + 1);
+                    archived.close();
+                    return reader.next();
+                }
+                return entry;
+            }
+
+            @Override
+            public void close() {
+                reader.close();
+            }
+        };
     }
 
     /** Writes the state as of one entry to a database. Memory use does not grow with the state. */
     public long writeTo(Path target, long index, UUID journalId, ProgressListener progress)
             throws IOException {
         requireHeld(index);
+        if (isArchived(index)) {
+            return archive.writeTo(target, index, journalId, progress);
+        }
         if (!writeFromCheckpoint(target, index, List.of(), progress, /* isBackup= */ true)) {
             fullReplay().exportTo(target, index, progress);
         }
@@ -377,7 +465,8 @@ public final class Timeline implements AutoCloseable {
     }
 
     private DatabaseRebuild fullReplay() {
-        return new DatabaseRebuild(entries, journalId, this::copyBase, /* readsAhead= */ true);
+        return new DatabaseRebuild(
+                entries, journalId, this::copyBase, /* readsAhead= */ !isArchive());
     }
 
     private boolean copyBase(Path target) throws StoreException {
@@ -389,10 +478,24 @@ public final class Timeline implements AutoCloseable {
 
     /** Rejects an entry whose state is not available. */
     public void requireHeld(long index) throws UserException {
-        if (index < baseIndex || index > lastIndex) {
+        if (index < baseIndex() || index > lastIndex) {
             throw new UserException(
                     "entry %d is outside the retained history (%d to %d)"
-                            .formatted(index, baseIndex, lastIndex));
+                            .formatted(index, baseIndex(), lastIndex));
+        }
+    }
+
+    /** False for a lock or a status file of HA in a state that comes from the archive. */
+    public boolean isKept(String path, long index) {
+        return !isArchived(index) || !BackgroundPaths.isEphemeral(path);
+    }
+
+    /** Rejects a path that is not {@linkplain #isKept kept}. */
+    public void requireKept(String path, long index) throws UserException {
+        if (!isKept(path, index)) {
+            throw new UserException(
+                    "%s was not kept: the history has locks and HA's status only from entry %d on; give that or a later one"
+                            .formatted(Names.toText(path), baseIndex));
         }
     }
 

@@ -34,7 +34,9 @@ public record TransferSummary(
 
     /** The same without the counts of rows, which include those of locks and states. */
     public String cause(NodeNames nodes) {
-        return Bridge.isBegunBy(begun) ? begun.reason() : source(nodes) + reason();
+        return Bridge.isBegunBy(begun) || Archiver.isGap(begun)
+                ? begun.reason()
+                : source(nodes) + reason();
     }
 
     private String source(NodeNames nodes) {

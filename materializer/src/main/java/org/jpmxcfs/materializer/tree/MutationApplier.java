@@ -1,6 +1,7 @@
 package org.jpmxcfs.materializer.tree;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -414,6 +415,30 @@ final class MutationApplier {
 
     private byte[] digest(TransferredTree next) {
         return Sha256.of(TreeDigest.of(Nodes.inInodeOrder(next.nodes), contents.source()));
+    }
+
+    /** See {@link Tree#skipTo}. */
+    void skip(Attributes root, List<Attributes> removed, List<Transfer> parts) {
+        openTransfer = null;
+        nodes.root().attributes = root;
+        for (int i = removed.size() - 1; i >= 0; i--) {
+            TreeNode node = nodes.get(removed.get(i).inode());
+            nodes.remove(node);
+            pending.removed(node);
+            views.removed(node);
+            contents.removed(node);
+        }
+        for (Transfer part : parts) {
+            if (openTransfer == null && part instanceof Transfer.Row row) {
+                TreeNode node = TransferredTree.node(row);
+                nodes.add(nodes.get(row.parent()), node);
+                node.role = PathRole.of(nodes.pathOf(node));
+                pending.created(node);
+                views.added(node);
+            } else {
+                apply(new Entry(0, 0, 0, 0, 0, part));
+            }
+        }
     }
 
     /** The transfer that is not committed yet, or null. */

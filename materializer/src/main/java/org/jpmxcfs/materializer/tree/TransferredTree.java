@@ -98,7 +98,7 @@ final class TransferredTree {
         return new TreeNode(Attributes.ofRoot(row.version(), row.writer(), row.mtime()), null);
     }
 
-    private static TreeNode node(Transfer.Row row) {
+    static TreeNode node(Transfer.Row row) {
         Attributes attributes =
                 new Attributes(
                         row.inode(),

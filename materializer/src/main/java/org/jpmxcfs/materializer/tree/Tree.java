@@ -122,6 +122,24 @@ public final class Tree {
         return outcome;
     }
 
+    /**
+     * Continues after entries that are not available, from what is known of their effect. This is
+     * for past trees: it notifies no listener, and the {@link #checksum} becomes meaningless.
+     * <em>Writer.</em>
+     *
+     * @param index the last of those entries
+     * @param removed nodes that they removed or changed, parents first
+     * @param parts rows that they added or changed, parents first. From a {@link Transfer.Begun}
+     *     on, these are the parts of a transfer that is open afterwards.
+     */
+    public void skipTo(
+            long index, Attributes root, List<Attributes> removed, List<Transfer> parts) {
+        Invariants.check(index >= appliedIndex, "skip to %d after %d", index, appliedIndex);
+        applier.skip(root, removed, parts);
+        settledIndex = index;
+        appliedIndex = index;
+    }
+
     /** A refused mutation changes nothing, and any other makes at most one new version. */
     private void checkInvariants(long versionBefore, boolean isDone) {
         long steps = version() - versionBefore;

@@ -1,0 +1,183 @@
+package org.jpmxcfs.materializer.history;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Limits;
+import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.log.model.RemovedContent;
+import org.jpmxcfs.log.model.Transfer;
+import org.jpmxcfs.materializer.tree.Attributes;
+import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.tree.TreeDifference;
+import org.jpmxcfs.materializer.views.ClusterLog;
+
+/**
+ * Selects the entries of a journal that an archive keeps, and makes {@linkplain ArchivedEntries its
+ * records}. It omits refused and repeated requests, Raft's own entries, routine log lines, and what
+ * changes only {@linkplain Skip ephemeral nodes}. One thread.
+ */
+public final class Archiver {
+    /** Stored in archives, where it identifies the transfer that stands for missing entries. */
+    private static final String GAP_REASON = "the journal no longer had these changes";
+
+    private static final int PART_ENTRIES = 4 << 10;
+
+    /** The journal of an archive. */
+    public interface Target {
+        /** The number of the last record. */
+        long lastRecord();
+
+        /** Appends the next record, which is part of the entry with this index. */
+        void append(Entry record, long index) throws IOException;
+    }
+
+    private final Target target;
+    private final Predicate<Mutation.LogMessage> isRoutine;
+    private long lastIndex;
+
+    /**
+     * Continues an archive.
+     *
+     * @param lastIndex the last entry of the archive, or of its base
+     * @param isRoutine the log lines to omit
+     */
+    public Archiver(Target target, long lastIndex, Predicate<Mutation.LogMessage> isRoutine) {
+        this.target = target;
+        this.lastIndex = lastIndex;
+        this.isRoutine = isRoutine;
+    }
+
+    /** The last entry that the archive covers. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    /**
+     * Archives the next entries of a journal.
+     *
+     * @param shouldStop is asked after each few thousand entries
+     */
+    public void copy(Timeline journal, BooleanSupplier shouldStop) throws IOException {
+        long last = journal.lastIndex();
+        try (Replayer replayer = journal.at(lastIndex, ProgressListener.NONE)) {
+            Entry entry = null;
+            for (int count = 1; replayer.tree().appliedIndex() < last; count++) {
+                entry = replayer.next(last);
+                apply(entry, replayer);
+                if (count % PART_ENTRIES == 0) {
+                    replayer.handOver();
+                    if (replayer.tree().openTransfer() == null && shouldStop.getAsBoolean()) {
+                        break;
+                    }
+                }
+            }
+            if (entry != null && entry.index() > lastIndex) {
+                // An entry without effect shows how far the archive reaches.
+                Skip skip = Skip.thin(lastIndex, replayer.tree());
+                append(skip, withMutation(entry, new Mutation.TermOpened()));
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void apply(Entry entry, Replayer replayer) throws IOException {
+        Tree tree = replayer.tree();
+        Mutation mutation = entry.mutation();
+        List<String> paths = Replayer.pathsOf(entry, tree);
+        if (isOmitted(mutation, paths, tree)) {
+            replayer.apply(entry);
+            return;
+        }
+        Skip skip = null;
+        if (mutation instanceof Transfer.Begun
+                || paths.stream().anyMatch(BackgroundPaths::isEphemeral)) {
+            skip = Skip.exact(lastIndex, tree);
+        } else if (entry.index() > lastIndex + 1) {
+            skip = Skip.thin(lastIndex, tree);
+        }
+        long version = tree.version();
+        boolean isDone = replayer.apply(entry).isDone();
+        if (mutation instanceof Transfer.Committed && isDone) {
+            // Its digest would confirm a guess of a content that is redacted later.
+            append(skip, RemovedContent.removeFrom(entry));
+        } else if (mutation instanceof Transfer
+                ? isDone
+                : mutation instanceof Mutation.LogMessage || tree.version() != version) {
+            append(skip, entry);
+        }
+    }
+
+    /** Whether an entry is omitted whatever its outcome is. */
+    private boolean isOmitted(Mutation mutation, List<String> paths, Tree tree) {
+        if (mutation instanceof Mutation.LogMessage line) {
+            // The first line of a node stays, because NodeNames reads the log.
+            return isRoutine.test(line)
+                    && tree.clusterLog().newest(ClusterLog.LINES_MAX).stream()
+                            .anyMatch(earlier -> earlier.node().equals(line.node()));
+        }
+        boolean hasDirectory = mutation instanceof Mutation.MakeDirectory;
+        for (String path : paths) {
+            Attributes node = tree.find(path);
+            hasDirectory |= node != null && node.isDirectory();
+        }
+        for (String path : paths) {
+            if (!Skip.isEphemeral(path, hasDirectory)) {
+                return false;
+            }
+        }
+        return !(mutation instanceof Transfer);
+    }
+
+    /**
+     * Continues the archive over entries that the journal no longer has. One transfer leads from
+     * the archive's last state to the journal's oldest, so the history shows a gap there.
+     */
+    public void bridge(Timeline archive, Timeline journal) throws IOException {
+        try (Replayer from = archive.at(lastIndex, ProgressListener.NONE);
+                Replayer to = journal.replayer()) {
+            Attributes root = to.tree().root();
+            Skip nothing = new Skip(lastIndex, from.tree().root(), List.of(), List.of());
+            nothing.applyTo(from.tree(), lastIndex, /* isThin= */ false);
+            List<Transfer> parts = new ArrayList<>();
+            TreeDifference.of(from.tree(), to.tree())
+                    .forEachPart(
+                            new Transfer.Begun(
+                                    Transfer.Source.DATABASE, 0, root.version(), GAP_REASON),
+                            parts::add);
+            parts.remove(parts.size() - 1); // the commit is the entry itself
+            Mutation commit = new Transfer.Committed(RemovedContent.ofSize(Limits.CHECKSUM_BYTES));
+            append(
+                    new Skip(lastIndex, nothing.root(), List.of(), parts),
+                    new Entry(journal.baseIndex(), 0, 0, 0, root.mtime() * 1_000, commit));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Whether a transfer is that of a {@link #bridge}. */
+    static boolean isGap(Transfer.Begun begun) {
+        return begun.source() == Transfer.Source.DATABASE && begun.reason().equals(GAP_REASON);
+    }
+
+    /** Appends an entry after its skip, which may be null. */
+    private void append(Skip skip, Entry entry) throws IOException {
+        if (skip != null) {
+            for (Entry record :
+                    ArchivedEntries.recordsOf(target.lastRecord() + 1, skip, entry.timeMillis())) {
+                target.append(record, entry.index());
+            }
+        }
+        target.append(ArchivedEntries.recordOf(target.lastRecord() + 1, entry), entry.index());
+        lastIndex = entry.index();
+    }
+
+    private static Entry withMutation(Entry entry, Mutation mutation) {
+        return new Entry(entry.index(), 0, entry.origin(), 0, entry.timeMillis(), mutation);
+    }
+}
