@@ -452,7 +452,7 @@ class AuditTrailTest {
             trail.advance();
             for (int i = 0; i < 400; i++) {
                 ChainHead head = new ChainHead(UUID.randomUUID(), i, "x".repeat(64));
-                byte[] news = StatusJson.bytes(new KnownHashes.News(head, List.of()));
+                byte[] news = StatusJson.bytes(new KnownHashes.News(head, null, List.of()));
                 entries.receive("b", "jpmxcfs-audit", news);
                 trail.exchange(entries);
             }
@@ -525,6 +525,7 @@ class AuditTrailTest {
                         name,
                         node.journal,
                         node.materializer,
+                        node.archive,
                         Disclosure.HARMLESS::shownLength);
         trail.use(node(node, entries));
         return trail;

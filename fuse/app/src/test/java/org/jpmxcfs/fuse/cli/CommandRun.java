@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.data.DataDirectory;
 import picocli.CommandLine;
 
 /**
@@ -29,6 +31,13 @@ public record CommandRun(int status, String out, String err) {
                         .execute(words);
         line.getOut().flush();
         return new CommandRun(status, out.toString(), err.toString());
+    }
+
+    /** Runs a command on a data directory. */
+    public static CommandRun on(DataDirectory data, String... words) {
+        return of(
+                Stream.concat(Stream.of(words), Stream.of("--data-dir=" + data))
+                        .toArray(String[]::new));
     }
 
     /** It must have failed, and said why in one line. */

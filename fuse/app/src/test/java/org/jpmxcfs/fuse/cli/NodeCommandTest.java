@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeRecord;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.data.StoppedNode;
+import org.jpmxcfs.fuse.data.StoredNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.log.NeedsRoot;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +113,26 @@ class NodeCommandTest {
         assertTrue(after.matches("(?s).*var/lib/jpmxcfs/replaced[^\n]*/etc/hostname\n.*"), after);
         assertTrue(after.contains("config.db.20"), after); // the old one is kept
         assertFalse(after.contains("-archive-"), after);
+    }
+
+    @Test
+    void shouldBringBackChangesThatOnlyTheHistoryArchiveHas() throws Exception {
+        change(old, GUEST, "memory: 1024");
+        change(old, GUEST, "memory: 2048");
+        try (StoredNode node = StoredNode.open(data(old).path())) {
+            long last = node.lastIndex();
+            node.archiveAll();
+            node.write("notes.txt", "later");
+            node.dropJournalUpTo(last);
+            assertEquals(last + 1, node.journal.firstIndex());
+        }
+        requireSuccess(backUpWith(archive.toString(), "--unencrypted", "--with-history"));
+
+        requireSuccess(restore("--yes"));
+
+        CommandRun history = CommandRun.on(data(fresh), "history", GUEST, "-p");
+        assertTrue(history.out().contains("-memory: 1024"), history::toString);
+        requireSuccess(CommandRun.on(data(fresh), "journal", "verify"));
     }
 
     @Test

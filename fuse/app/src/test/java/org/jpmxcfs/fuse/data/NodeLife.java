@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
@@ -286,15 +287,17 @@ final class NodeLife {
         node.saveCommitted();
         flush();
         History limits = new History(Duration.ofMinutes(random.nextInt(1, 6)), 1 << 30);
-        try (Retention retention =
-                new Retention(
-                        limits,
-                        node.journal(),
-                        node.materializer(),
-                        data,
-                        clock,
-                        () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
-                        this::releaseBefore)) {
+        try (Archive archive = StoredNode.archiveOf(data, node.journal(), node.materializer());
+                Retention retention =
+                        new Retention(
+                                limits,
+                                node.journal(),
+                                node.materializer(),
+                                archive,
+                                data,
+                                clock,
+                                () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()),
+                                this::releaseBefore)) {
             nowMillis.addAndGet(limits.steadyTime().toMillis());
             retention.drop();
         }

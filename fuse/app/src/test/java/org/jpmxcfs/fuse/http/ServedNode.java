@@ -117,7 +117,8 @@ final class ServedNode implements AutoCloseable {
                 "",
                 new NodeStatus.Tree(1, 1, 1, 0, 0, "0"),
                 new NodeStatus.Journal(
-                        1, 1, 1, 0, 0, 0, 0, 4_096L, 0L, 0, null, "", "", "", "", ""),
+                        1, 1, 1, 0, 0, 0, 0, 4_096L, 0L, 0L, 0L, null, 0, null, "", "", "", "", "",
+                        ""),
                 new NodeStatus.Database(1, 0, 0, true, 0, 0, 0, null, "", ""),
                 new NodeStatus.Ipc("", 0, 0),
                 null,

@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.audit.KnownHashes.Known;
 import org.jpmxcfs.fuse.audit.KnownHashes.News;
 import org.jpmxcfs.fuse.data.DataDirectory;
@@ -20,6 +23,7 @@ import org.jpmxcfs.fuse.status.StatusJson;
 import org.jpmxcfs.log.DatedCopy;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.audit.AuditChain;
+import org.jpmxcfs.log.audit.ChainHead;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
@@ -61,6 +65,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     private final String nodeName;
     private final ChronicleJournal journal;
     private final Materializer materializer;
+    private final Archive archive;
     private final ToIntFunction<String> harmlessLength;
     private final BackgroundTask task =
             new BackgroundTask(
@@ -97,7 +102,9 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
             String nodeName,
             ChronicleJournal journal,
             Materializer materializer,
+            Archive archive,
             ToIntFunction<String> harmlessLength) {
+        this.archive = archive;
         this.harmlessLength = harmlessLength;
         this.data = data;
         this.replaced = replaced;
@@ -168,8 +175,12 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     boolean redact() throws IOException {
         RedactedEntries done = RedactedEntries.of(data);
         removedTexts = done.texts();
-        List<Redaction> due =
-                redactions.all().stream().filter(redaction -> !done.has(redaction)).toList();
+        List<Redaction> due = new ArrayList<>();
+        for (Redaction redaction : redactions.all()) {
+            if (!done.has(redaction) || archive.lacksRedaction(redaction.id())) {
+                due.add(redaction);
+            }
+        }
         if (due.isEmpty()) {
             return true;
         }
@@ -189,7 +200,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
         for (Redaction redaction : due) {
             RedactionRun run = new RedactionRun(redaction, harmlessLength);
             RedactionRun.Result result =
-                    run.run(data, journal, materializer, chain, this::restAsLong);
+                    run.run(data, journal, materializer, chain, archive, this::restAsLong);
             if (result == RedactionRun.Result.TOO_EARLY) {
                 awaited.remove(redaction.id());
                 return false;
@@ -212,6 +223,7 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                 return false;
             }
             done.add(redaction, run.indexes(), run.texts());
+            archive.noteRedacted(redaction.id());
             removedTexts = done.texts();
             LOG.info(
                     "contents of {} were removed from the history: {}",
@@ -295,14 +307,29 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
                     chain.head().index(),
                     chain.head().hash(),
                     chain.head().journal());
+            archiveHead()
+                    .ifPresent(
+                            head ->
+                                    LOG.info(
+                                            "audit: the hash of the archive is {}{}:{}",
+                                            KnownHashes.ARCHIVE_PREFIX,
+                                            head.index(),
+                                            head.hash()));
         }
+    }
+
+    private Optional<ChainHead> archiveHead() {
+        return archive.state().flatMap(Archive.State::head);
     }
 
     /** Publishes the newest hash, and those of as many journals as a status value takes. */
     private void publish(StatusEntries entries) throws IOException {
         List<Known> newest = known.newestBy(nodeName).stream().limit(PUBLISHED_MAX).toList();
         Optional<StatusRefusal> refusal =
-                entries.set(STATUS_KEY, StatusJson.bytes(new News(chain.head(), newest)));
+                entries.set(
+                        STATUS_KEY,
+                        StatusJson.bytes(
+                                new News(chain.head(), archiveHead().orElse(null), newest)));
         if (refusal.isPresent()) {
             throw new IOException(
                     "the newest hash cannot be sent to the other nodes: " + refusal.get());
@@ -314,17 +341,22 @@ public final class AuditTrail implements TreeListener, AutoCloseable {
     }
 
     private void receive(String node, News news, long nowMillis) {
-        if (news.head() != null) {
-            Known remembered = new Known(nodeName, node, nowMillis, news.head());
-            if (remembered.isWhole()) {
-                known.add(remembered);
-            }
-        }
+        Stream.of(
+                        new Known(nodeName, node, nowMillis, news.head()),
+                        new Known(
+                                nodeName,
+                                KnownHashes.archiveOf(node),
+                                nowMillis,
+                                news.archiveHead()))
+                .filter(Known::isWhole)
+                .forEach(known::add);
         news.known().stream()
                 .filter(
                         reported ->
                                 reported.by().equals(node)
                                         && (reported.of().equals(nodeName)
+                                                || reported.of()
+                                                        .equals(KnownHashes.archiveOf(nodeName))
                                                 || reported.head().journal().equals(journal.id())))
                 .forEach(known::add);
     }

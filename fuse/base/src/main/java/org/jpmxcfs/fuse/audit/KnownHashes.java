@@ -26,6 +26,9 @@ import org.jpmxcfs.log.audit.ChainHead;
  * the usual history.
  */
 public final class KnownHashes {
+    /** Stands before {@code INDEX:HASH} if that is of an archive's chain. */
+    public static final String ARCHIVE_PREFIX = "archive:";
+
     private static final String FILE = "known.json";
 
     /** Hours of a week, and the one that has begun. Older hashes are reduced to one a day. */
@@ -64,8 +67,12 @@ public final class KnownHashes {
         }
     }
 
-    /** The status value of a node: its own newest hash, and those that it remembers. */
-    record News(ChainHead head, List<Known> known) {
+    /**
+     * The status value of a node: its own newest hashes, and those that it remembers.
+     *
+     * @param archiveHead null if it has no archive
+     */
+    record News(ChainHead head, ChainHead archiveHead, List<Known> known) {
         News {
             known = known == null ? List.of() : known.stream().filter(Known::isWhole).toList();
         }
@@ -75,6 +82,11 @@ public final class KnownHashes {
 
     private KnownHashes(Path file) {
         this.file = file;
+    }
+
+    /** The owner that is noted for the hashes of a node's archive. No node has such a name. */
+    static String archiveOf(String node) {
+        return node + "/archive";
     }
 
     public static KnownHashes of(DataDirectory data) throws IOException {

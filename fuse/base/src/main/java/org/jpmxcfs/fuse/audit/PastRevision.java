@@ -1,6 +1,9 @@
 package org.jpmxcfs.fuse.audit;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.log.FileIdentity;
 
@@ -8,11 +11,18 @@ import org.jpmxcfs.log.FileIdentity;
  * Identifies the past of a journal. Appending leaves it equal; retention, a snapshot and a
  * redaction change it. Whatever was derived from another revision must not be served.
  *
- * @param base the file of the oldest state
+ * @param files those of the oldest states of journal and archive, and of the archive's newest gap
  * @param redactionCount the redactions that this node has carried out
  */
-public record PastRevision(FileIdentity base, int redactionCount) {
+public record PastRevision(List<FileIdentity> files, int redactionCount) {
     public static PastRevision of(DataDirectory data) throws IOException {
-        return new PastRevision(FileIdentity.of(data.base()), RedactedEntries.of(data).count());
+        List<FileIdentity> files =
+                Stream.of(
+                                data.base(),
+                                OpenArchive.baseIn(data.journal()),
+                                OpenArchive.gapFileIn(data.journal()))
+                        .map(FileIdentity::of)
+                        .toList();
+        return new PastRevision(files, RedactedEntries.of(data).count());
     }
 }

@@ -63,6 +63,10 @@ public final class RedactedEntries {
         return all.size();
     }
 
+    public List<String> ids() {
+        return all.stream().map(Redacted::id).toList();
+    }
+
     public boolean has(Redaction redaction) {
         return all.stream()
                 .filter(redacted -> redacted.id().equals(redaction.id()))

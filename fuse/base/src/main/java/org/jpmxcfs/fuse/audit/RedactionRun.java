@@ -5,12 +5,16 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.audit.Redaction.FileVersion;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.log.EntrySource;
@@ -24,13 +28,14 @@ import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.ArchivedEntries;
 import org.jpmxcfs.materializer.history.HistoryIndexer;
 import org.jpmxcfs.materializer.history.LateAuthor;
 import org.jpmxcfs.materializer.sqlite.ContentRemoval;
 
 /**
- * Removes contents and texts from the ended segments of this node's journal, and from all that was
- * derived from them. After a crash it can be run again.
+ * Removes contents and texts from the ended segments of this node's journal, from its archive, and
+ * from all that was derived from them. After a crash it can be run again.
  */
 final class RedactionRun {
     private static final int ENTRIES_AT_ONCE = 4 << 10;
@@ -71,8 +76,15 @@ final class RedactionRun {
             ChronicleJournal journal,
             Materializer materializer,
             AuditChain chain,
+            Archive archive,
             LongPredicate pace)
             throws IOException {
+        Consumer<Entry> ofRecord =
+                record -> ArchivedEntries.entryIn(record).ifPresent(this::findContent);
+        if (!archive.edit(
+                (records, ofRecords) -> read(records, firstOf(records), ofRecord, pace))) {
+            return Result.INTERRUPTED;
+        }
         List<JournalStat.SegmentStat> segments = journal.stat().segments();
         long presentSegmentIndex = segments.get(segments.size() - 1).firstIndex();
         // Retention drops no entries while this is open, so all of them can be read.
@@ -94,8 +106,41 @@ final class RedactionRun {
             }
             boolean isDone = journal.rewrite(sinceMillis, this::edit, pace);
             removeFromStates(data, materializer);
-            return isDone ? Result.DONE : Result.INTERRUPTED;
+            // After the journal, from which the archive may have copied entries meanwhile.
+            return isDone
+                            && archive.edit(
+                                    (records, of) -> removeFromArchive(data, records, of, pace))
+                    ? Result.DONE
+                    : Result.INTERRUPTED;
         }
+    }
+
+    private long firstOf(ChronicleJournal records) {
+        return records.firstIndexSince(redaction.sinceMillis());
+    }
+
+    private boolean removeFromArchive(
+            DataDirectory data, ChronicleJournal records, AuditChain chain, LongPredicate pace)
+            throws IOException {
+        UnaryOperator<Entry> edit =
+                record ->
+                        redaction.isIn(record)
+                                ? RemovedContent.removeFrom(texts.from(record))
+                                : texts.from(record);
+        SortedSet<Long> edited = new TreeSet<>();
+        Consumer<Entry> find =
+                record -> {
+                    if (!edit.apply(record).equals(record)) {
+                        edited.add(record.index());
+                    }
+                };
+        if (!read(records, firstOf(records), find, pace)) {
+            return false;
+        }
+        chain.removeContents(records, edited);
+        boolean isDone = records.rewrite(redaction.sinceMillis(), edit, pace);
+        removeFromStates(OpenArchive.recordsIn(data.journal()), OpenArchive.baseIn(data.journal()));
+        return isDone;
     }
 
     /** Whether one of the texts has entered since the run began: observers copy log lines late. */
@@ -130,19 +175,25 @@ final class RedactionRun {
         try {
             if (hasTexts()) {
                 materializer.editLog(texts::from);
-                new HistoryIndexer(data.journal(), data.base()).dropAll();
             }
-            ContentRemoval.run(
-                    data.base(),
-                    redaction.files().stream()
-                            .collect(
-                                    groupingBy(
-                                            FileVersion::inode,
-                                            mapping(FileVersion::version, toSet()))),
-                    texts::from);
+            removeFromStates(data.journal(), data.base());
         } finally {
             materializer.baseLock().unlock();
         }
+    }
+
+    private void removeFromStates(Path journalDirectory, Path base) throws IOException {
+        if (hasTexts()) {
+            new HistoryIndexer(journalDirectory, base).dropAll();
+        }
+        ContentRemoval.run(
+                base,
+                redaction.files().stream()
+                        .collect(
+                                groupingBy(
+                                        FileVersion::inode,
+                                        mapping(FileVersion::version, toSet()))),
+                texts::from);
     }
 
     /**

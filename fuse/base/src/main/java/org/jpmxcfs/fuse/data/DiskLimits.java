@@ -74,6 +74,11 @@ public record DiskLimits(long totalBytes, long freeBytes, long databaseBytes, lo
         return foreignBytes + WORKING_BYTES + databaseBytes;
     }
 
+    /** The same disk with some of its used space counted as free. */
+    DiskLimits plusFree(long bytes) {
+        return new DiskLimits(totalBytes, freeBytes + bytes, databaseBytes, foreignBytes);
+    }
+
     long tenthBytes() {
         return totalBytes / RESERVE_PART;
     }

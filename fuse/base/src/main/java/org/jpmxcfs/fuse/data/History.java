@@ -7,19 +7,21 @@ import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
 
 /**
- * Limits how much of the past the journal keeps.
+ * Limits how much of the past the journal and its archive keep together.
  *
  * @param age entries younger than this are kept, at least a minute
  * @param bytes the most that the journal may take on the disk, at least 1 MiB
  * @param scarceBytes the most that it may take unless a tenth of the disk stays free
  * @param segmentBytesMax size at which a segment ends at the latest
+ * @param isAgeExpected false if the user has named only a size, and so expects no certain age
  */
-public record History(Duration age, long bytes, long scarceBytes, long segmentBytesMax) {
+public record History(
+        Duration age, long bytes, long scarceBytes, long segmentBytesMax, boolean isAgeExpected) {
     private static final long SEGMENT_BYTES_MAX = 64 << 20;
 
     /** A year or 4 GiB; above 1 GiB a tenth of the disk stays free. */
     public static final History DEFAULT =
-            new History(Duration.ofDays(365), 4L << 30, 1L << 30, SEGMENT_BYTES_MAX);
+            new History(Duration.ofDays(365), 4L << 30, 1L << 30, SEGMENT_BYTES_MAX, true);
 
     private static final long BYTES_MIN = 1 << 20;
 
@@ -38,7 +40,7 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
 
     /** A history that may take its whole size however large the disk is. */
     public History(Duration age, long bytes) {
-        this(age, bytes, bytes, SEGMENT_BYTES_MAX);
+        this(age, bytes, bytes, SEGMENT_BYTES_MAX, true);
     }
 
     public History {
@@ -51,7 +53,12 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
     }
 
     public History withAge(Duration other) {
-        return new History(other, bytes, scarceBytes, segmentBytesMax);
+        return new History(other, bytes, scarceBytes, segmentBytesMax, true);
+    }
+
+    /** These limits, of which the user has named only the size. */
+    public History withOnlySizeNamed() {
+        return new History(age, bytes, scarceBytes, segmentBytesMax, false);
     }
 
     /** These limits, each raised to that of the others. */
@@ -60,7 +67,8 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
                 age.compareTo(others.age) < 0 ? others.age : age,
                 Math.max(bytes, others.bytes),
                 Math.max(scarceBytes, others.scarceBytes),
-                segmentBytesMax);
+                segmentBytesMax,
+                isAgeExpected);
     }
 
     /** Whether the age or the size is lower than that of other limits. */
@@ -93,7 +101,11 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
         DiskLimits disk = DiskLimits.of(data, data.path());
         long part = (disk.freeBytes() - disk.foreignBytes()) / SLACK;
         return new History(
-                age, bytes, scarceBytes, Math.min(SEGMENT_BYTES_MAX, Math.max(BYTES_MIN, part)));
+                age,
+                bytes,
+                scarceBytes,
+                Math.min(SEGMENT_BYTES_MAX, Math.max(BYTES_MIN, part)),
+                isAgeExpected);
     }
 
     /** Time after which a segment ends: a minute to an hour, or more in a long history. */
@@ -129,8 +141,14 @@ public record History(Duration age, long bytes, long scarceBytes, long segmentBy
         return Math.min(bytes, Math.max(2 * segmentBytes(), spaceBytes));
     }
 
+    /** How much of the space the archive may take. The journal keeps an eighth, or all the rest. */
+    long archiveBytesMax(long spaceBytes) {
+        long allBytes = Math.min(bytes, spaceBytes);
+        return allBytes - 2 * allBytes / SLACK;
+    }
+
     /** A segment is as old as its newest entry, just before the next segment. */
-    private long firstYoung(JournalStat journal, long nowMillis) {
+    long firstYoung(JournalStat journal, long nowMillis) {
         List<SegmentStat> segments = journal.segments();
         long[] started = startedMillis(segments, nowMillis);
         long limitMillis = nowMillis - age.toMillis();

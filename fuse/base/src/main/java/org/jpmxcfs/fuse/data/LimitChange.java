@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.log.DurableFiles;
 import org.jpmxcfs.log.chronicle.JournalStat;
 
@@ -25,12 +27,27 @@ record LimitChange(History former, String warning) {
 
     /** Empty if these limits delete nothing that the former ones keep. */
     static Optional<LimitChange> at(
-            Instant now, History limits, JournalStat journal, DataDirectory data) {
+            Instant now,
+            History limits,
+            JournalStat ofJournal,
+            Archive archive,
+            DataDirectory data) {
         History former = stored(data);
+        if (!limits.isBelow(former)) {
+            return Optional.empty();
+        }
+        archive.load();
+        Optional<JournalStat> archived = archive.state().map(Archive.State::records);
+        JournalStat journal = archived.orElse(ofJournal); // whichever has the oldest history
         long millis = now.toEpochMilli();
-        long first = limits.firstIndexToKeep(journal, millis, Long.MAX_VALUE);
-        if (!limits.isBelow(former)
-                || first <= former.firstIndexToKeep(journal, millis, Long.MAX_VALUE)) {
+        ToLongFunction<History> firstKept =
+                of ->
+                        of.firstIndexToKeep(
+                                journal,
+                                millis,
+                                archived.isPresent() ? of.archiveBytesMax(of.bytes()) : of.bytes());
+        long first = firstKept.applyAsLong(limits);
+        if (first <= firstKept.applyAsLong(former)) {
             return Optional.empty();
         }
         long firstMillis =
@@ -44,7 +61,7 @@ record LimitChange(History former, String warning) {
                         .formatted(
                                 limits.text(),
                                 Instant.ofEpochMilli(firstMillis).truncatedTo(ChronoUnit.SECONDS),
-                                first,
+                                archived.isPresent() ? archive.firstIndexFrom(first) : first,
                                 now.plus(limits.steadyTime()).truncatedTo(ChronoUnit.SECONDS),
                                 former.text());
         return Optional.of(new LimitChange(former, warning));

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.log.JournalException;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * first advances the base over the deleted entries, so that base and journal always give the whole
  * state. If the journal grows faster than that, the present state becomes the base, and the history
  * before it is lost.
+ *
+ * <p>It also fills the {@link Archive}, at the latest before the size limit deletes entries, and
+ * deletes its oldest segments by the same limits.
  *
  * <p>Changes come before the history. When the disk {@linkplain DiskLimits is full}, the thread
  * that appends waits while the history is given up, which needs neither space nor the help of
@@ -66,11 +70,12 @@ public final class Retention implements AutoCloseable {
     private static final Duration LOSS_REPORTED = Duration.ofDays(1);
 
     /** History that its limits would have kept was deleted. */
-    private record Loss(Instant time, long firstIndex, long freeBytes) {}
+    private record Loss(Instant time, String what, long freeBytes) {}
 
     private final History history;
     private final ChronicleJournal journal;
     private final Materializer materializer;
+    private final Archive archive;
     private final DataDirectory data;
     private final Path base;
     private final Path readersLock;
@@ -91,6 +96,7 @@ public final class Retention implements AutoCloseable {
     private long bytesMax = Long.MAX_VALUE; // see isPastLimit
     private boolean isDropPending; // until the database is written, or Raft releases entries
     private boolean isBaseGivenUp; // on a full disk, also by an earlier run
+    private volatile long allBytesMax; // of journal and archive, at the last drop()
     private String warned = ""; // the last reason that was logged; empty after a drop
     private volatile boolean isBlocked; // by another process that reads the journal
     private volatile Loss loss; // the last one; null before the first
@@ -105,6 +111,7 @@ public final class Retention implements AutoCloseable {
             History history,
             ChronicleJournal journal,
             Materializer materializer,
+            Archive archive,
             DataDirectory data,
             InstantSource clock,
             LongSupplier nanoTime,
@@ -112,6 +119,8 @@ public final class Retention implements AutoCloseable {
         this.history = history;
         this.journal = journal;
         this.materializer = materializer;
+        this.archive = archive;
+        this.allBytesMax = history.bytes();
         this.data = data;
         this.isCopyOnWrite = DiskSpace.isCopyOnWrite(data.journal());
         this.base = data.base();
@@ -140,7 +149,9 @@ public final class Retention implements AutoCloseable {
      * before any other method.
      */
     public Retention announce(Consumer<String> notices) {
-        lowered = LimitChange.at(clock.instant(), history, journal.stat(), data).orElse(null);
+        lowered =
+                LimitChange.at(clock.instant(), history, journal.stat(), archive, data)
+                        .orElse(null);
         areLimitsStored = false;
         if (lowered != null) {
             notices.accept(lowered.warning());
@@ -175,6 +186,8 @@ public final class Retention implements AutoCloseable {
     /** Drops old segments; returns whether it did, so that more may be due. */
     boolean drop() throws IOException {
         begunSegments.set(0);
+        replayPartNanos = System.nanoTime();
+        archive.load();
         boolean isFull = DiskLimits.isFull(data);
         boolean isFreed = isFull && giveUpHistory();
         if (isBaseGivenUp) { // before dropOldest(), which would take a missing base for damage
@@ -183,20 +196,70 @@ public final class Retention implements AutoCloseable {
         return isFull ? isFreed : dropOldest();
     }
 
-    private boolean dropOldest() throws IOException {
+    /**
+     * What the limits allow at one moment.
+     *
+     * @param nowMillis 0 while the clock may be wrong
+     * @param wanted the first entry that the journal should keep
+     * @param wantedWithSpace the same if the disk had enough space
+     */
+    private record Plan(
+            History limits,
+            long nowMillis,
+            JournalStat stat,
+            DiskLimits disk,
+            long wanted,
+            long wantedWithSpace) {}
+
+    private Plan plan() {
+        begunSegments.set(0);
         JournalStat stat = journal.stat();
         DiskLimits disk = DiskLimits.of(data);
         boolean isSteady = steadyClock.isSteadyFor(history.steadyTime());
         History limits = limitsInForce(isSteady);
-        long spaceBytes =
-                limits.spaceBytes(
-                        stat, isCopyOnWrite ? unreturned.addTo(disk, stat.diskBytes()) : disk);
+        long archiveBytes = archive.diskBytes();
+        DiskLimits counted =
+                isCopyOnWrite ? unreturned.addTo(disk, stat.diskBytes() + archiveBytes) : disk;
+        allBytesMax =
+                Math.min(limits.bytes(), limits.spaceBytes(stat, counted.plusFree(archiveBytes)));
+        long spaceBytes = allBytesMax - archiveBytes;
         indexing.segmentsEnded(newest(stat).firstIndex() - 1);
         closedBytes = stat.diskBytes() - newest(stat).diskBytes();
         bytesMax = Math.max(limits.bytesMax(spaceBytes), Math.min(bytesMax, closedBytes));
         long nowMillis = isSteady ? clock.millis() : 0;
-        long wanted = limits.firstIndexToKeep(stat, nowMillis, spaceBytes);
-        long wantedWithSpace = limits.firstIndexToKeep(stat, nowMillis, Long.MAX_VALUE);
+        return new Plan(
+                limits,
+                nowMillis,
+                stat,
+                disk,
+                limits.firstIndexToKeep(stat, nowMillis, spaceBytes),
+                limits.firstIndexToKeep(stat, nowMillis, limits.bytes() - archiveBytes));
+    }
+
+    /** Archives some of the entries that the journal is about to delete; returns whether it did. */
+    private boolean archiveBeforeDrop(Plan plan) {
+        // What is too old needs no archive, but one that exists must not fall behind.
+        boolean needsArchive =
+                archive.state().isPresent()
+                        || plan.wanted() > plan.limits().firstYoung(plan.stat(), plan.nowMillis());
+        return needsArchive
+                && plan.wanted() > Math.max(plan.stat().firstIndex(), archive.lastIndex() + 1)
+                && !isPastLimit()
+                && plan.disk().derivedBytesMax() > 0
+                && archive.advance(this::restAndShouldStop);
+    }
+
+    private boolean dropOldest() throws IOException {
+        Plan plan = plan();
+        while (dropOldestArchived(plan) || archiveBeforeDrop(plan)) {
+            if (mustYield()) {
+                return true;
+            }
+            plan = plan();
+        }
+        JournalStat stat = plan.stat();
+        DiskLimits disk = plan.disk();
+        long wanted = plan.wanted();
         long unneeded = Math.min(wanted, materializer.flushedIndex() + 1);
         isDropPending = unneeded < wanted;
         long before = journal.firstIndex();
@@ -219,8 +282,8 @@ public final class Retention implements AutoCloseable {
         if (drop <= before) {
             return false;
         }
-        if (drop > wantedWithSpace && disk.freeBytes() < disk.reserveBytes()) {
-            noteLoss(drop, disk.freeBytes());
+        if (drop > plan.wantedWithSpace() && disk.freeBytes() < disk.reserveBytes()) {
+            noteLossInJournal(drop, disk.freeBytes());
         }
         journal.dropBefore(neededFrom.applyAsLong(drop));
         indexing.drop(reached);
@@ -230,6 +293,34 @@ public final class Retention implements AutoCloseable {
         }
         warned = "";
         LOG.info("entries {} to {} of the journal are deleted", before, journal.firstIndex() - 1);
+        return true;
+    }
+
+    /** Returns whether it has deleted segments of the archive. */
+    private boolean dropOldestArchived(Plan plan) {
+        History limits = plan.limits();
+        long nowMillis = plan.nowMillis();
+        DiskLimits disk = plan.disk();
+        Optional<JournalStat> records = archive.state().map(Archive.State::records);
+        if (records.isEmpty()) {
+            return false;
+        }
+        long wanted =
+                limits.firstIndexToKeep(
+                        records.get(), nowMillis, limits.archiveBytesMax(allBytesMax));
+        long wantedWithSpace =
+                limits.firstIndexToKeep(
+                        records.get(), nowMillis, limits.archiveBytesMax(limits.bytes()));
+        // It goes on even if the journal passes its limit, or the archive would never shrink.
+        if (wanted <= records.get().firstIndex()
+                || !archive.dropBefore(wanted, () -> shouldStopReplay() && mustYield())) {
+            return false;
+        }
+        long first = archive.firstIndexFrom(wanted);
+        LOG.info("the archived history before entry {} is deleted", first);
+        if (wanted > wantedWithSpace && disk.freeBytes() < disk.reserveBytes()) {
+            noteLoss("before entry " + first, disk.freeBytes());
+        }
         return true;
     }
 
@@ -250,11 +341,27 @@ public final class Retention implements AutoCloseable {
         return history;
     }
 
-    private void noteLoss(long firstIndex, long freeBytes) {
-        if (loss == null || loss.firstIndex() != firstIndex) {
-            loss = new Loss(clock.instant(), firstIndex, freeBytes);
+    /** Notes what the journal loses before an entry, unless the archive has it. */
+    private void noteLossInJournal(long firstIndex, long freeBytes) {
+        long firstLost = archive.lastIndex() + 1;
+        if (archive.state().isEmpty()) {
+            noteLoss("before entry " + firstIndex, freeBytes);
+        } else if (firstLost < firstIndex) {
+            noteLoss("from entry %d to %d".formatted(firstLost, firstIndex - 1), freeBytes);
+        }
+    }
+
+    private void noteLoss(String what, long freeBytes) {
+        if (loss == null || !loss.what().equals(what)) {
+            loss = new Loss(clock.instant(), what, freeBytes);
             LOG.warn(loss());
         }
+    }
+
+    /** How far back the history reaches. Any thread. */
+    public HistoryReach reach() {
+        return HistoryReach.of(
+                history, allBytesMax, journal.stat(), archive.state(), clock.millis());
     }
 
     /**
@@ -267,9 +374,9 @@ public final class Retention implements AutoCloseable {
             LimitChange coming = lowered;
             return coming == null ? "" : coming.warning();
         }
-        return "the history before entry %d was deleted at %s, as only %d MiB of the disk were free: make room there"
+        return "the history %s was deleted at %s, as only %d MiB of the disk were free: make room there"
                 .formatted(
-                        last.firstIndex(),
+                        last.what(),
                         last.time().truncatedTo(ChronoUnit.SECONDS),
                         last.freeBytes() >> 20);
     }
@@ -279,8 +386,8 @@ public final class Retention implements AutoCloseable {
     }
 
     /**
-     * Frees the view, which can be built again, and if that is not enough, all ended segments.
-     * Returns whether there is more space.
+     * Frees the view, which can be built again. If that is not enough, it frees all ended segments,
+     * and at last the archive. Returns whether there is more space.
      */
     private boolean giveUpHistory() throws IOException {
         isDropPending = false;
@@ -291,18 +398,22 @@ public final class Retention implements AutoCloseable {
             return true;
         }
         JournalStat stat = journal.stat();
-        if (isCopyOnWrite && !mayGainSpace(stat, disk)) {
+        if (isCopyOnWrite && !mayGainSpace(stat.diskBytes() + archive.diskBytes(), disk)) {
             return false;
         }
         if (stat.segments().size() == 1) {
             if (stat.diskBytes() > Math.max(ENDED_BYTES_MIN, disk.freeBytes() / 2)) {
                 journal.endSegment();
+            } else if (archive.state().isPresent()) {
+                archive.discard();
+                noteLoss("before entry " + stat.firstIndex(), disk.freeBytes());
+                return archive.state().isEmpty();
             }
             return false;
         }
         isDropPending = true;
         long first = storeUpTo(newest(stat).firstIndex() - 1) + 1;
-        noteLoss(first, disk.freeBytes());
+        noteLossInJournal(first, disk.freeBytes());
         long wanted = Math.min(first, newest(stat).firstIndex());
         long released =
                 Polling.until(
@@ -319,8 +430,8 @@ public final class Retention implements AutoCloseable {
      * view and reserve are deleted, then snapshots hold deleted files, or a pool or quota is
      * exceeded by an unknown amount.
      */
-    private static boolean mayGainSpace(JournalStat stat, DiskLimits disk) {
-        return disk.freeBytes() >= RETURNED_BYTES_MIN && stat.diskBytes() > GAINED_BYTES_MIN;
+    private static boolean mayGainSpace(long historyBytes, DiskLimits disk) {
+        return disk.freeBytes() >= RETURNED_BYTES_MIN && historyBytes > GAINED_BYTES_MIN;
     }
 
     /**
@@ -403,16 +514,28 @@ public final class Retention implements AutoCloseable {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Ends a replay that takes too long. It uses half of one processor at most. */
+    /** Ends a replay that takes too long. */
     private void requireTime() {
-        replayedCount++;
-        if (replayedCount % REPLAY_PART_ENTRIES == 0 && !hasSegmentBegun()) {
-            task.rest(System.nanoTime() - replayPartNanos);
-            replayPartNanos = System.nanoTime();
-        }
-        if (mustYield() || isPastLimit()) {
+        if (shouldStopReplay()) {
             throw new ReplayInterruptedException();
         }
+    }
+
+    /** Is asked after each entry of a replay, and rests now and then. */
+    private boolean shouldStopReplay() {
+        replayedCount++;
+        return replayedCount % REPLAY_PART_ENTRIES == 0
+                ? restAndShouldStop()
+                : mustYield() || isPastLimit();
+    }
+
+    /** Rests as long as the work since the last call took, to use half of one processor at most. */
+    private boolean restAndShouldStop() {
+        if (!hasSegmentBegun()) {
+            task.rest(System.nanoTime() - replayPartNanos);
+        }
+        replayPartNanos = System.nanoTime();
+        return mustYield() || isPastLimit();
     }
 
     /** Whether another thread waits: for the end of this one, for space, or to replace the base. */
@@ -455,7 +578,7 @@ public final class Retention implements AutoCloseable {
     /** Makes the present state the base, which has all entries that are about to be dropped. */
     private void beginAnew(String reason) throws IOException {
         LOG.warn(
-                "{}: cannot advance base.db to entry {} ({}); the history now starts there",
+                "{}: cannot advance base.db to entry {} ({}); the journal now starts there",
                 base,
                 materializer.flushedIndex() + 1,
                 reason);
@@ -484,7 +607,7 @@ public final class Retention implements AutoCloseable {
             // Works half of the time at most, to leave the processor to others.
             return System.nanoTime() - startNanos;
         }
-        if (isMore || (isQuiet && compress())) {
+        if (isMore || advanceArchive() || (isQuiet && compress())) {
             return 0;
         }
         long restNanos = isQuiet ? RECHECK_NANOS : QUIET_NANOS;
@@ -512,6 +635,15 @@ public final class Retention implements AutoCloseable {
             LOG.debug("the index of the history was not extended", e);
             return false;
         }
+    }
+
+    /** Archives some entries if that is due; returns whether it did. */
+    boolean advanceArchive() {
+        replayPartNanos = System.nanoTime();
+        return (archive.isUrgent() || (isQuiet && archive.isDue()))
+                && !isSpaceAwaited()
+                && DiskLimits.of(data).derivedBytesMax() > 0
+                && archive.advance(this::restAndShouldStop);
     }
 
     /** Compresses one ended segment. Returns whether there is more to do at once. */
@@ -607,11 +739,7 @@ public final class Retention implements AutoCloseable {
             bytes = isShort ? Math.max(0, bytes + Math.min(missing, Math.max(0, deleted))) : 0;
             lastJournalBytes = journalBytes;
             lastFreeBytes = disk.freeBytes();
-            return new DiskLimits(
-                    disk.totalBytes(),
-                    disk.freeBytes() + bytes,
-                    disk.databaseBytes(),
-                    disk.foreignBytes());
+            return disk.plusFree(bytes);
         }
     }
 }

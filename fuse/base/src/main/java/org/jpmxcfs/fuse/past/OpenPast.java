@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
 import org.jpmxcfs.fuse.files.Printable;
@@ -24,7 +26,8 @@ import org.jpmxcfs.transport.raft.node.MarkFile;
  * Everything that exists at the opening remains available until this is closed, even if the daemon
  * drops old entries meanwhile. One thread.
  */
-public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements AutoCloseable {
+public record OpenPast(ReadOnlyJournal journal, Optional<OpenArchive> archive, Timeline timeline)
+        implements AutoCloseable {
     private static final Duration RECORDED_WITHIN = Duration.ofSeconds(1);
 
     @FunctionalInterface
@@ -39,12 +42,18 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
 
     /** Opens the history inside a daemon, which knows exactly which entries are final. */
     public static OpenPast upTo(DataDirectory data, long last) throws IOException {
-        return of(data, journal -> journal.snapshot(last));
+        return of(data, journal -> journal.snapshot(last)).withUnlockedArchive();
     }
 
     /** Opens the history so that replayers continue with entries that the daemon appends. */
     public static OpenPast following(DataDirectory data) throws IOException {
-        return of(data, journal -> journal);
+        return of(data, journal -> journal).withUnlockedArchive();
+    }
+
+    /** Such a reader may stay open for long, and must not keep the oldest history. */
+    private OpenPast withUnlockedArchive() {
+        archive.ifPresent(open -> open.records().unlock());
+        return this;
     }
 
     @FunctionalInterface
@@ -59,7 +68,10 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
             Path index = HistoryIndex.in(data.journal());
             HistoryIndex.newest(index, journal.id(), journal::searchEndFrom);
             EntrySource entries = choice.of(journal);
-            return new OpenPast(journal, Timeline.open(entries, journal.id(), data.base(), index));
+            Timeline timeline = Timeline.open(entries, journal.id(), data.base(), index);
+            Optional<OpenArchive> archive = OpenArchive.find(data.journal(), journal.id());
+            archive.ifPresent(open -> timeline.extendBy(open.timeline()));
+            return new OpenPast(journal, archive, timeline);
         } catch (IOException | RuntimeException e) {
             journal.close();
             throw e;
@@ -101,6 +113,15 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
     /** See {@link Timeline#history}. */
     public LiveHistory history(ProgressListener progress) throws IOException {
         return timeline.history(progress);
+    }
+
+    /** What a user of the state after an entry must know; empty if the state is whole. */
+    public Optional<String> caveatAt(long index) {
+        return timeline.isArchived(index)
+                ? Optional.of(
+                        "the tree of entry %d comes from the archive: HA's status files were not kept, and its locks may be outdated"
+                                .formatted(index))
+                : Optional.empty();
     }
 
     /** Whether the newest change was made on a node without a cluster. */
@@ -146,8 +167,11 @@ public record OpenPast(ReadOnlyJournal journal, Timeline timeline) implements Au
 
     @Override
     public void close() throws IOException {
-        try (journal) {
-            timeline.close();
+        try (journal;
+                timeline) {
+            if (archive.isPresent()) {
+                archive.get().close();
+            }
         }
     }
 }

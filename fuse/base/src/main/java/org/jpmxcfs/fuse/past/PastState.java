@@ -42,6 +42,7 @@ public record PastState(Timeline timeline, Replayer replayer) implements AutoClo
 
     /** The name in this state of a file that had this path before or has it later. */
     public String nameOf(String path) throws IOException {
+        timeline.requireKept(path, index());
         return findName(path).orElseThrow(() -> notThere(path, index()));
     }
 

@@ -113,6 +113,9 @@ public record NodeStatus(
      * @param syncs since the start
      * @param diskBytes space that it takes; null while its files cannot be read
      * @param ageSeconds age of its oldest entry; null while that cannot be read
+     * @param archiveBytes space that its archive takes
+     * @param historySeconds how far back the history reaches, with the archive
+     * @param expectedHistorySeconds how far it will at the present rate; null while unknown
      * @param writtenBytes put on the disk since the start
      * @param writtenADayBytes what that is in a day; null within an hour of the start
      * @param lastError why nothing is accepted any more; empty while all is well
@@ -120,7 +123,8 @@ public record NodeStatus(
      * @param retentionTrouble which process keeps old entries from being deleted; empty while none
      *     does
      * @param historyLoss what a recovery has lost or left damaged, and for a day what was deleted
-     *     for lack of space; otherwise empty
+     *     for lack of space, and whether the size limit cuts the history short; otherwise empty
+     * @param archiveTrouble why the archive does not continue; empty while it does
      * @param viewTrouble why the view of objects and settings does not follow it; empty while it
      *     does
      */
@@ -134,12 +138,16 @@ public record NodeStatus(
             long syncs,
             @Measured(Unit.BYTES) Long diskBytes,
             @Measured(Unit.SECONDS) Long ageSeconds,
+            @Measured(Unit.BYTES) Long archiveBytes,
+            @Measured(Unit.SECONDS) Long historySeconds,
+            @Measured(Unit.SECONDS) Long expectedHistorySeconds,
             @Measured(Unit.BYTES) long writtenBytes,
             @Measured(Unit.BYTES) Long writtenADayBytes,
             String lastError,
             String auditTrouble,
             String retentionTrouble,
             String historyLoss,
+            String archiveTrouble,
             String viewTrouble) {}
 
     /**
@@ -251,6 +259,10 @@ public record NodeStatus(
             add(notes, "the hash chain cannot be extended: ", journal.auditTrouble);
             add(notes, "old entries cannot be deleted: ", journal.retentionTrouble);
             add(notes, "", journal.historyLoss);
+            add(
+                    notes,
+                    "the archive of the history has failed (see 'jpmxcfs journal verify'): ",
+                    journal.archiveTrouble);
             add(notes, "the view of the history is not up to date: ", journal.viewTrouble);
         }
         add(notes, "", historyProcess == null ? null : historyProcess.trouble);

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -576,6 +577,40 @@ class RetentionTest {
         }
     }
 
+    @Test
+    @NeedsRoot
+    void shouldGiveUpTheArchiveLastOnAFullDisk() throws Exception {
+        Path disk = Files.createDirectory(dataDir.resolve("disk"));
+        Prerequisites.require(
+                run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", disk.toString()),
+                "the right to mount");
+        try (StoredNode node = StoredNode.open(disk)) {
+            node.makeDirectory("ha");
+            node.write("user.cfg", "acl:1:/:eve@pve:Administrator:");
+            for (int i = 0; i < 24; i++) {
+                node.write("ha/manager_status", Integer.toString(i % 10).repeat(500_000));
+            }
+            node.materializer.flush();
+            node.archiveAll();
+            Retention retention =
+                    retention(node, new History(Duration.ofDays(1), 1 << 30), disk, index -> index);
+
+            fill(disk.resolve("others"));
+            assertTrue(retention.drop());
+            assertTrue(node.archive.state().isPresent());
+
+            fill(disk.resolve("more"));
+            for (int i = 0; i < 3; i++) {
+                retention.drop();
+                fill(disk.resolve("still more " + i));
+            }
+            assertEquals(Optional.empty(), node.archive.state());
+            assertEquals("acl:1:/:eve@pve:Administrator:", node.read("user.cfg"));
+        } finally {
+            run("umount", "-l", disk.toString());
+        }
+    }
+
     private static void fill(Path file) throws IOException {
         Files.write(file, new byte[(int) DiskSpace.freeBytes(file.getParent())]);
     }
@@ -717,6 +752,7 @@ class RetentionTest {
                 history,
                 node.journal,
                 node.materializer,
+                node.archive,
                 new DataDirectory(directory),
                 () -> Instant.ofEpochMilli(wallMillis.get()),
                 nanoTime::get,

@@ -16,6 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
@@ -24,6 +26,9 @@ import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Outcome;
 import org.jpmxcfs.materializer.Materializer;
+import org.jpmxcfs.materializer.history.DatabaseRebuild;
+import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.tree.StateCut;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.transport.Durability;
@@ -47,6 +52,7 @@ public final class StoredNode implements AutoCloseable {
     final Path dataDir;
     public final ChronicleJournal journal;
     public final Materializer materializer;
+    public final Archive archive;
     private final LocalSequencer sequencer;
     private final AutoCloseable afterwards;
 
@@ -63,9 +69,21 @@ public final class StoredNode implements AutoCloseable {
         afterwards = opened.afterwards();
         journal = opened.journal();
         materializer = opened.materializer();
+        archive = archiveOf(data(), journal, materializer);
         sequencer =
                 new LocalSequencer(
                         journal, materializer::apply, Durability.BATCH, request -> request);
+    }
+
+    /** An archive that omits log lines with the tag {@code login}. */
+    static Archive archiveOf(
+            DataDirectory data, ChronicleJournal journal, Materializer materializer) {
+        return new Archive(
+                data.base(),
+                journal,
+                materializer,
+                line -> line.tag().equals("login"),
+                () -> RedactedEntries.of(data).ids());
     }
 
     public static StoredNode open(Path dataDir) throws IOException {
@@ -150,6 +168,24 @@ public final class StoredNode implements AutoCloseable {
         }
     }
 
+    /** Archives all entries. */
+    public void archiveAll() throws IOException {
+        journal.sync(lastIndex());
+        while (archive.advance(() -> false)) {
+            // Each call ends with a segment of the archive.
+        }
+        if (archive.lastIndex() != lastIndex()) {
+            throw new AssertionError("the archive has failed: " + archive.trouble());
+        }
+    }
+
+    /** Advances the journal's base to an entry, and deletes the segments before it. */
+    public void dropJournalUpTo(long index) throws IOException {
+        Path base = data().base();
+        DatabaseRebuild.run(base, base, journal, journal.id(), index, ProgressListener.NONE);
+        journal.dropBefore(DatabasePosition.indexOf(base) + 1);
+    }
+
     /** What the tree holds, as one word. */
     String digest() {
         return HexFormat.of().formatHex(StateCut.digestOf(materializer.tree()));
@@ -212,6 +248,7 @@ public final class StoredNode implements AutoCloseable {
     @Override
     public void close() throws IOException {
         sequencer.close();
+        archive.close();
         try (journal) {
             materializer.close();
         }

@@ -114,9 +114,10 @@ class NodeStatusTest {
                         + "'journal':{'firstIndex':1,'lastIndex':2,'syncedIndex':3,"
                         + "'oldestUnsyncedMillis':4,'longestUnsyncedMillis':5,"
                         + "'runningSyncMillis':0,'syncs':6,"
-                        + "'diskBytes':7,'ageSeconds':8,'writtenBytes':9,'writtenADayBytes':10,"
+                        + "'diskBytes':7,'ageSeconds':8,'archiveBytes':11,'historySeconds':12,"
+                        + "'expectedHistorySeconds':13,'writtenBytes':9,'writtenADayBytes':10,"
                         + "'lastError':'','auditTrouble':'','retentionTrouble':'',"
-                        + "'historyLoss':'','viewTrouble':''},"
+                        + "'historyLoss':'','archiveTrouble':'','viewTrouble':''},"
                         + "'database':{'flushedIndex':1,'lagMillis':2,'pendingBytes':3,"
                         + "'isWhole':true,'flushes':4,'failedFlushes':5,'writtenBytes':6,"
                         + "'writtenADayBytes':7,'lastError':'','mended':''},"
@@ -226,7 +227,8 @@ class NodeStatusTest {
                 true,
                 "",
                 new Tree(1, 2, 3, 4, 5, "6"),
-                new Journal(1, 2, 3, 4, 5, 0, 6, 7L, 8L, 9, 10L, "", "", "", "", ""),
+                new Journal(
+                        1, 2, 3, 4, 5, 0, 6, 7L, 8L, 11L, 12L, 13L, 9, 10L, "", "", "", "", "", ""),
                 new Database(1, 2, 3, true, 4, 5, 6, 7L, "", ""),
                 new Ipc("s", 1, 2),
                 null,

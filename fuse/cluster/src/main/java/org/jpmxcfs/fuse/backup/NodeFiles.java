@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.backup.Manifest.Kind;
 import org.jpmxcfs.fuse.backup.Manifest.StoredDirectory;
 import org.jpmxcfs.fuse.backup.Manifest.StoredFile;
@@ -113,14 +114,12 @@ public final class NodeFiles {
     /** Copies the journal, which a daemon may be writing, and the state before its first entry. */
     private void copyHistory(DataDirectory data) throws IOException {
         // While it is open, all entries stay; and the state can only become newer.
-        try (ReadOnlyJournal open = ReadOnlyJournal.open(data.journal());
-                Stream<Path> all = Files.walk(data.journal())) {
-            for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
-                Path name = data.journal().relativize(file);
-                if (HISTORY.matcher(name.toString()).matches()) {
-                    copy(file, Manifest.JOURNAL + name, Part.TREE);
-                }
+        try (ReadOnlyJournal open = ReadOnlyJournal.open(data.journal())) {
+            // First, so that it does not reach beyond the copy of the journal.
+            if (OpenArchive.isIn(data.journal())) {
+                copyArchive(data);
             }
+            copyJournal(data.journal(), Manifest.JOURNAL);
             if (Files.exists(data.changeBounds())) {
                 String name = Manifest.JOURNAL + data.journal().relativize(data.changeBounds());
                 Files.createDirectories(target.resolve(name).getParent());
@@ -130,14 +129,46 @@ public final class NodeFiles {
             if (Files.exists(data.base())) {
                 copy(data.base(), Manifest.BASE, Part.TREE);
             }
-            Path copy = target.resolve(Manifest.JOURNAL);
-            Optional<Damage> damage =
-                    ChronicleJournal.summarize(JournalConfig.of(copy, BootId.read())).damage();
-            if (damage.isPresent() || open.lastIndex() < open.firstIndex()) {
-                throw new UserException(
-                        "the history cannot be copied (%s): run it again, or without --with-history"
-                                .formatted(damage.map(Damage::sentence).orElse("it has no entry")));
+            if (open.lastIndex() < open.firstIndex()) {
+                throw notCopied("it has no entry");
             }
+        }
+    }
+
+    private static UserException notCopied(String reason) {
+        return new UserException(
+                "the history cannot be copied (%s): run it again, or without --with-history"
+                        .formatted(reason));
+    }
+
+    private void copyArchive(DataDirectory data) throws IOException {
+        Path records = OpenArchive.recordsIn(data.journal());
+        ReadOnlyJournal open = ReadOnlyJournal.open(records);
+        try (open) {
+            copyJournal(records, Manifest.JOURNAL + data.journal().relativize(records) + '/');
+            for (Path file : OpenArchive.filesBesideRecords(data.journal())) {
+                if (Files.exists(file)) {
+                    copy(file, Manifest.JOURNAL + data.journal().relativize(file), Part.TREE);
+                }
+            }
+        }
+    }
+
+    /** Copies the files of a journal that is open, and checks the copy. */
+    private void copyJournal(Path directory, String name) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
+                String below = directory.relativize(file).toString();
+                if (HISTORY.matcher(below).matches()) {
+                    copy(file, name + below, Part.TREE);
+                }
+            }
+        }
+        Optional<Damage> damage =
+                ChronicleJournal.summarize(JournalConfig.of(target.resolve(name), BootId.read()))
+                        .damage();
+        if (damage.isPresent()) {
+            throw notCopied(damage.get().sentence());
         }
     }
 

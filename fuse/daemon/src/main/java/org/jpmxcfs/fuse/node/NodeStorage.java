@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.Archive;
 import org.jpmxcfs.fuse.audit.AuditTrail;
+import org.jpmxcfs.fuse.audit.RedactedEntries;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
 import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -16,6 +19,7 @@ import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataDirectoryWatch;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.data.Engine;
+import org.jpmxcfs.fuse.data.HistoryReach;
 import org.jpmxcfs.fuse.data.LossNote;
 import org.jpmxcfs.fuse.data.MovedHistory;
 import org.jpmxcfs.fuse.data.NodeRecord;
@@ -30,11 +34,13 @@ import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.SequencedFiles;
 import org.jpmxcfs.fuse.machine.MountPoints;
 import org.jpmxcfs.fuse.past.ChangeBounds;
+import org.jpmxcfs.fuse.proxmox.author.LoggedAction;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
 import org.jpmxcfs.fuse.status.NodeStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalStat;
 import org.jpmxcfs.log.chronicle.SyncStatus;
+import org.jpmxcfs.log.model.Mutation;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.FlushStatus;
@@ -57,6 +63,7 @@ final class NodeStorage extends NodePart {
     private ChronicleJournal journal;
     private Materializer materializer;
     private Mode mode;
+    private Archive archive;
     private AuditTrail audit;
     private DataDirectoryWatch watch;
     private Retention retention;
@@ -163,6 +170,15 @@ final class NodeStorage extends NodePart {
         }
         decision.warnings().forEach(notices);
         mode = decision.mode();
+        archive =
+                started(
+                        new Archive(
+                                config.data().base(),
+                                journal,
+                                materializer,
+                                NodeStorage::isLogin,
+                                () -> RedactedEntries.of(config.data()).ids()));
+        materializer.beforeInstall(archive::catchUp);
         audit =
                 started(
                         new AuditTrail(
@@ -171,7 +187,13 @@ final class NodeStorage extends NodePart {
                                 Names.ofText(config.nodeName()),
                                 journal,
                                 materializer,
+                                archive,
                                 Disclosure.HARMLESS::shownLength));
+    }
+
+    private static boolean isLogin(Mutation.LogMessage line) {
+        return LoggedAction.parse(line.user(), line.text()).orElse(null)
+                instanceof LoggedAction.Login;
     }
 
     /** The tree of a member is changed without the others from here on. */
@@ -237,6 +259,7 @@ final class NodeStorage extends NodePart {
                                 config.storage().history().on(config.data()),
                                 journal,
                                 materializer,
+                                archive,
                                 config.data(),
                                 Clock.systemUTC(),
                                 System::nanoTime,
@@ -281,6 +304,7 @@ final class NodeStorage extends NodePart {
         JournalStat stat = journal.stat();
         boolean isEmpty = stat.firstIndex() > stat.lastIndex();
         long ageMillis = System.currentTimeMillis() - stat.segments().get(0).startedMillis();
+        HistoryReach reach = retention.reach();
         return new NodeStatus.Journal(
                 journal.firstIndex(),
                 journal.lastIndex(),
@@ -291,14 +315,22 @@ final class NodeStorage extends NodePart {
                 sync.syncCount(),
                 stat.diskBytes(),
                 isEmpty ? 0L : Math.max(0, ageMillis) / 1000,
+                archive.diskBytes(),
+                reach.present().toSeconds(),
+                reach.expected().map(Duration::toSeconds).orElse(null),
                 sync.writtenBytes(),
                 NodeStatus.aDay(sync.writtenBytes(), runMillis),
                 sync.failure().orElse(""),
                 audit.trouble(),
                 retention.trouble(),
-                Stream.of(loss.warning().orElse(""), openGap.orElse(""), retention.loss())
+                Stream.of(
+                                loss.warning().orElse(""),
+                                openGap.orElse(""),
+                                retention.loss(),
+                                reach.warning())
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; ")),
+                archive.trouble(),
                 viewTrouble);
     }
 

@@ -88,7 +88,8 @@ public record Comparison(long from, long to, List<FileDifference> files, List<St
         }
         try (PastState earlier = past.at(first, progress);
                 PastState later = past.at(last, progress)) {
-            comparison.add(files(earlier, path, isWanted), files(later, path, isWanted), bytesMax);
+            Predicate<String> isShown = isWanted.and(file -> timeline.isKept(file, first));
+            comparison.add(files(earlier, path, isShown), files(later, path, isShown), bytesMax);
             return comparison;
         }
     }

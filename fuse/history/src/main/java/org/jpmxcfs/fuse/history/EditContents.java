@@ -76,7 +76,10 @@ public final class EditContents {
 
     private static Versions single(Timeline timeline, ProgressListener progress) {
         PastFiles files = new PastFiles(timeline, progress);
-        return (path, index) -> files.at(path, index).flatMap(PathVersion::content).orElse(null);
+        return (path, index) ->
+                timeline.isKept(path, index)
+                        ? files.at(path, index).flatMap(PathVersion::content).orElse(null)
+                        : null;
     }
 
     private static final class Replayed implements Versions {

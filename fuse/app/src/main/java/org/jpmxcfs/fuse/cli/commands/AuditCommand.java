@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import org.jpmxcfs.fuse.archive.ArchiveCheck;
+import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.audit.KnownHashes;
 import org.jpmxcfs.fuse.audit.KnownHashes.Known;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
@@ -51,7 +53,7 @@ public final class AuditCommand {
     @Command(
             name = "verify",
             description = {
-                "Compare each entry of the journal with the hash chain; exit status"
+                "Compare each entry of the journal and its archive with the hash chain; exit status"
                         + " 1 at the first mismatch.",
                 "It also compares the hashes that other nodes have kept for this one."
                         + " Root on this node can forge those, so for a proof, check copies of"
@@ -119,12 +121,28 @@ public final class AuditCommand {
                                 .damage()
                                 .map(Damage::sentence);
             }
-            Answer answer = answer(data, result, fault, known);
+            Optional<ChainCheck.Result> archived = checkArchive(data, known);
+            if (archived.flatMap(ChainCheck.Result::fault).isPresent()) {
+                archived = checkArchive(data, known);
+            }
+            if (fault.isEmpty()) {
+                fault =
+                        archived.flatMap(ChainCheck.Result::fault)
+                                .map(
+                                        line ->
+                                                "in the archive, which numbers its entries itself: "
+                                                        + line)
+                                .or(new ArchiveCheck(data.journal(), BootId.read())::damage);
+            }
+            Answer answer = answer(data, result, archived, fault, known);
             if (json.isWanted()) {
                 out.println(StatusJson.tree(answer));
             } else {
                 printVerdict(answer);
                 explain(result, answer);
+                if (answer.intact && answer.archive != null) {
+                    explain(answer.archive);
+                }
             }
             out.flush(); // before the error
             return fault.map(line -> data + ": " + line);
@@ -137,10 +155,7 @@ public final class AuditCommand {
                 EntrySource entries = OpenPast.finalEntries(journal, data);
                 long count = entries.lastIndex() - entries.firstIndex() + 1;
                 long dropped = DatabasePosition.indexOf(data.base());
-                List<ChainHead> heads = new ArrayList<>(known.stream().map(Known::head).toList());
-                for (String text : noted) {
-                    heads.add(head(text, journal));
-                }
+                List<ChainHead> heads = heads(known, journal, false);
                 return check.run(
                         journal.id(),
                         entries,
@@ -150,16 +165,57 @@ public final class AuditCommand {
             }
         }
 
-        private ChainHead head(String text, ReadOnlyJournal journal) {
-            if (!text.matches("\\d{1,18}:[0-9a-f]{64}")) {
-                throw misuse(
-                        "--known: '" + text + "' is not INDEX:HASH, as this command prints it");
+        /** Empty if there is no archive. */
+        private Optional<ChainCheck.Result> checkArchive(DataDirectory data, List<Known> known)
+                throws IOException {
+            if (!OpenArchive.isIn(data.journal())) {
+                if (noted.stream().anyMatch(Verify::isOfArchive)) {
+                    throw new UserException(
+                            data
+                                    + " has no archive, although --known names a hash of one: it was deleted or moved");
+                }
+                return Optional.empty();
             }
-            return new ChainHead(journal.id(), indexOf(text), text.split(":")[1]);
+            Path directory = OpenArchive.recordsIn(data.journal());
+            try (ChainCheck check = new ChainCheck(directory);
+                    ReadOnlyJournal records = ReadOnlyJournal.open(directory);
+                    ProgressLine progress = ProgressLine.on(err, "checking the archive")) {
+                EntrySource all = records.snapshot();
+                long count = all.lastIndex() - all.firstIndex() + 1;
+                // ArchiveCheck notices records that are missing after the archive's base.
+                return Optional.of(
+                        check.run(
+                                records.id(),
+                                all,
+                                all.firstIndex() - 1,
+                                heads(known, records, true),
+                                done -> progress.advance(done, count)));
+            }
+        }
+
+        /** The hashes that other nodes remember, and those of {@code --known} for this chain. */
+        private List<ChainHead> heads(
+                List<Known> known, ReadOnlyJournal journal, boolean isArchive) {
+            List<ChainHead> heads = new ArrayList<>(known.stream().map(Known::head).toList());
+            for (String text : noted) {
+                if (!text.matches("(" + KnownHashes.ARCHIVE_PREFIX + ")?\\d{1,18}:[0-9a-f]{64}")) {
+                    throw misuse(
+                            "--known: '" + text + "' is not INDEX:HASH, as this command prints it");
+                }
+                if (isOfArchive(text) == isArchive) {
+                    String hash = text.substring(text.lastIndexOf(':') + 1);
+                    heads.add(new ChainHead(journal.id(), indexOf(text), hash));
+                }
+            }
+            return heads;
+        }
+
+        private static boolean isOfArchive(String noted) {
+            return noted.startsWith(KnownHashes.ARCHIVE_PREFIX);
         }
 
         private static long indexOf(String noted) {
-            return Long.parseLong(noted.split(":")[0]);
+            return Long.parseLong(noted.split(":")[isOfArchive(noted) ? 1 : 0]);
         }
 
         /**
@@ -225,11 +281,42 @@ public final class AuditCommand {
                 @JsonInclude(JsonInclude.Include.NON_NULL) String hash,
                 List<String> nodesThatAgree,
                 List<String> earlierJournals,
-                List<Long> knownTooOld) {}
+                List<Long> knownTooOld,
+                @JsonInclude(JsonInclude.Include.NON_NULL) ArchiveAnswer archive) {}
+
+        /**
+         * The result for the archive.
+         *
+         * @param confirmedRecords those that a hash which was kept elsewhere confirms
+         * @param known its newest hash, as {@code --known} takes it
+         */
+        private record ArchiveAnswer(
+                long records,
+                long redactedRecords,
+                long confirmedRecords,
+                List<String> nodesThatAgree,
+                String known) {
+            static ArchiveAnswer of(ChainCheck.Result result, List<Known> known) {
+                return new ArchiveAnswer(
+                        result.lastIndex() - result.firstIndex() + 1,
+                        result.removedCount(),
+                        Math.max(0, result.knownIndex() - result.firstIndex() + 1),
+                        witnesses(result, known),
+                        result.head()
+                                .map(
+                                        head ->
+                                                KnownHashes.ARCHIVE_PREFIX
+                                                        + head.index()
+                                                        + ':'
+                                                        + head.hash())
+                                .orElse(null));
+            }
+        }
 
         private Answer answer(
                 DataDirectory data,
                 ChainCheck.Result result,
+                Optional<ChainCheck.Result> archived,
                 Optional<String> fault,
                 List<Known> known) {
             long first = result.firstIndex();
@@ -251,7 +338,12 @@ public final class AuditCommand {
                     head.map(ChainHead::hash).orElse(null),
                     witnesses(result, known),
                     earlierJournals(result, known),
-                    noted.stream().map(Verify::indexOf).filter(index -> index < first).toList());
+                    noted.stream()
+                            .filter(text -> !isOfArchive(text))
+                            .map(Verify::indexOf)
+                            .filter(index -> index < first)
+                            .toList(),
+                    archived.map(found -> ArchiveAnswer.of(found, known)).orElse(null));
         }
 
         private void printVerdict(Answer answer) {
@@ -290,9 +382,20 @@ public final class AuditCommand {
             answer.earlierJournals.forEach(line -> out.println(line + "."));
             for (long index : answer.knownTooOld) {
                 out.printf(
-                        "--known: entry %d is older than the history, and was not compared.%n",
+                        "--known: entry %d is older than the journal, and was not compared.%n",
                         index);
             }
+        }
+
+        private void explain(ArchiveAnswer archive) {
+            String nodes = String.join(", ", archive.nodesThatAgree);
+            out.printf(
+                    "The archive is intact: %s, %d redacted, %d confirmed by a hash kept elsewhere%s.%n",
+                    Plural.of(archive.records, "record"),
+                    archive.redactedRecords,
+                    archive.confirmedRecords,
+                    nodes.isEmpty() ? "" : " (" + nodes + ")");
+            out.printf("Keep this elsewhere, too: --known=%s%n", archive.known);
         }
 
         private void explain(ChainCheck.Result result, Answer answer) {

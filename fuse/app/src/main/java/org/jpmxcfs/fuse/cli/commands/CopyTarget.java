@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.materializer.history.ProgressListener;
 
 /**
@@ -23,10 +25,21 @@ record CopyTarget(Path location, String treePath, boolean isDatabase) {
         return new CopyTarget(location, treePath, isDatabase);
     }
 
-    OpenPast.Copied write(OpenPast past, Moment moment, ProgressListener progress)
+    /**
+     * Writes the copy.
+     *
+     * @param notes receives what the copy lacks although it has succeeded
+     */
+    OpenPast.Copied write(
+            OpenPast past, Moment moment, ProgressListener progress, Consumer<String> notes)
             throws IOException {
-        return isDatabase
-                ? new OpenPast.Copied(past.writeTo(location, moment, progress), List.of())
-                : past.exportTo(location, treePath, moment, progress);
+        OpenPast.Copied copied =
+                isDatabase
+                        ? new OpenPast.Copied(past.writeTo(location, moment, progress), List.of())
+                        : past.exportTo(location, treePath, moment, progress);
+        if (Files.isDirectory(location.resolve(Names.toText(treePath))) || isDatabase) {
+            past.caveatAt(copied.index()).ifPresent(notes);
+        }
+        return copied;
     }
 }

@@ -6,10 +6,13 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.jpmxcfs.fuse.archive.ArchiveCheck;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
@@ -234,23 +237,37 @@ public final class JournalCommand extends CommandGroup {
         try (ProgressLine progress = ProgressLine.on(err(), "reading the journal")) {
             Recovery recovery = Recovery.withDefaults(data, text::println, progress);
             List<Path> kept =
-                    recovery.repairJournal(
-                            plan -> {
-                                progress.clear();
-                                showAndAsk(plan, yes, text);
-                            });
+                    new ArrayList<>(
+                            recovery.repairJournal(
+                                    plan -> {
+                                        progress.clear();
+                                        showAndAsk(plan, yes, text);
+                                    }));
             DataReport done = recovery.examination().report();
+            List<String> findings = new ArrayList<>(done.findings());
+            ArchiveCheck archive = new ArchiveCheck(data.journal(), BootId.read());
+            Optional<String> ofArchive = archive.damage();
+            if (ofArchive.isPresent()) {
+                progress.clear();
+                findings.add(ofArchive.get());
+                text.println("found: " + ofArchive.get());
+                text.println(
+                        "plan: end the archive before the damage; later changes that only it has become a gap");
+                text.flush();
+                yes.askIfTyped("Repair the archive?");
+                kept.addAll(archive.repair(InstantSource.system()));
+            }
             kept.forEach(file -> text.println("kept a former file as " + file));
             if (done.openGap().isPresent()) {
                 throw new UserException(
                         "the history cannot be repaired (%s): %s"
                                 .formatted(done.openGap().get(), done.remedyOfGap()));
             }
-            boolean isRepaired = !done.repairs().isEmpty();
+            boolean isRepaired = !done.repairs().isEmpty() || ofArchive.isPresent();
             if (isRepaired) {
                 requireIntact(data);
             }
-            boolean isIntact = done.findings().isEmpty();
+            boolean isIntact = findings.isEmpty();
             text.println(
                     data.journal()
                             + ": "
@@ -262,7 +279,7 @@ public final class JournalCommand extends CommandGroup {
             json.print(
                     new Repaired(
                             isRepaired,
-                            isIntact ? null : String.join("; ", done.findings()),
+                            isIntact ? null : String.join("; ", findings),
                             kept.stream().map(Path::toString).toList()));
         }
     }
@@ -297,6 +314,7 @@ public final class JournalCommand extends CommandGroup {
     private static Optional<String> firstDamage(DataDirectory data) throws IOException {
         return ChronicleJournal.summarize(JournalConfig.of(data.journal(), BootId.read()))
                 .damage()
-                .map(Damage::sentence);
+                .map(Damage::sentence)
+                .or(new ArchiveCheck(data.journal(), BootId.read())::damage);
     }
 }

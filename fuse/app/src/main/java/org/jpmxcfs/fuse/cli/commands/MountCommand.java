@@ -313,6 +313,7 @@ public final class MountCommand extends PrintingCommand {
         Moment moment = NodeHistory.resolve(data, reading(), at);
         try (OpenPast open = OpenPast.of(data);
                 PastState then = pastState(open, moment)) {
+            open.caveatAt(then.index()).ifPresent(this::note);
             serve(PastNode.start(config, then.tree()), config, stop, Optional::empty);
         }
     }

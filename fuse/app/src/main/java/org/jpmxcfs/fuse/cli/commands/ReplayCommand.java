@@ -56,7 +56,7 @@ public final class ReplayCommand extends PrintingCommand {
         Moment moment = NodeHistory.resolve(dataDir.withJournal(), reading(), to);
         try (OpenPast open = OpenPast.of(dataDir.withJournal());
                 ProgressLine progress = ProgressLine.on(err, "replaying the journal")) {
-            OpenPast.Copied copied = target.write(open, moment, progress);
+            OpenPast.Copied copied = target.write(open, moment, progress, this::note);
             json.text()
                     .println(
                             target.location()

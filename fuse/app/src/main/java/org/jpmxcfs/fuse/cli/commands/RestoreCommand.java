@@ -189,7 +189,8 @@ public final class RestoreCommand extends PrintingCommand {
                                                 return target.write(
                                                         past,
                                                         wanted.orElse(last),
-                                                        history.progress());
+                                                        history.progress(),
+                                                        this::note);
                                             }));
                         });
         Path written = copy.target().location().resolve(Names.toText(copy.target().treePath()));

@@ -60,6 +60,7 @@ public final class ShowCommand extends PrintingCommand implements ReadingCommand
     @Override
     protected void run() throws IOException {
         PastFile found = read();
+        found.caveat().ifPresent(this::note);
         if (json.isWanted()) {
             json.print(forPrograms(found));
         } else {

@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.archive.ArchiveCheck;
 import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.StoredMember;
+import org.jpmxcfs.fuse.data.BootId;
 import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DataReport;
@@ -33,7 +35,7 @@ import org.jpmxcfs.transport.raft.node.MarkFile;
 /**
  * Predicts what a start without options does with a data directory, and changes nothing in it.
  *
- * @param findings what is wrong with the journal
+ * @param findings what is wrong with the journal and its archive
  * @param readable the entries of the journal between its gaps
  * @param outcome what the directory's files allow, regardless of {@code corosync.conf}: the served
  *     tree and what to run, or the refusal
@@ -104,15 +106,20 @@ public record NextStart(
                                             host,
                                             cluster));
             DataReport report = examination.report();
+            Optional<String> ofArchive =
+                    depth == Examination.Depth.START
+                            ? Optional.empty()
+                            : new ArchiveCheck(data.journal(), BootId.read()).damage();
             return new NextStart(
                     new StartDecision(
                             decision.tree(),
                             decision.mode(),
                             original.apply(decision.summary()),
                             decision.warnings()),
-                    report.findings().stream().map(original).toList(),
+                    Stream.concat(report.findings().stream().map(original), ofArchive.stream())
+                            .toList(),
                     report.readable(),
-                    original.apply(outcome(report, depth)),
+                    original.apply(outcome(report, depth, ofArchive.isPresent())),
                     report.refusal().isEmpty());
         } catch (JournalException e) {
             String reason = original.apply(e.getMessage());
@@ -145,7 +152,8 @@ public record NextStart(
                 .collect(Collectors.joining("; "));
     }
 
-    private static String outcome(DataReport report, Examination.Depth depth) {
+    private static String outcome(
+            DataReport report, Examination.Depth depth, boolean isArchiveDamaged) {
         if (report.refusal().isPresent()) {
             return "a start is refused: " + report.refusal().get();
         }
@@ -155,7 +163,7 @@ public record NextStart(
             return served + "; the history cannot be repaired: " + report.remedyOfGap();
         }
         boolean needsRepair = isWhole ? !report.repairs().isEmpty() : report.openGap().isPresent();
-        return needsRepair
+        return needsRepair || isArchiveDamaged
                 ? served + "; with the daemon stopped, run " + report.repairCommand()
                 : served;
     }

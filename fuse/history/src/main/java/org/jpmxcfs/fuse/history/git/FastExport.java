@@ -20,7 +20,9 @@ import org.jpmxcfs.fuse.history.legacy.RecentSaves;
 import org.jpmxcfs.fuse.past.OpenPast;
 import org.jpmxcfs.fuse.proxmox.author.AuthorText;
 import org.jpmxcfs.fuse.proxmox.objects.Disclosure;
+import org.jpmxcfs.log.JournalReader;
 import org.jpmxcfs.log.model.Author;
+import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.RemovedContent;
 import org.jpmxcfs.log.model.TreePaths;
@@ -72,12 +74,32 @@ public final class FastExport {
         if (index < timeline.baseIndex() || index > timeline.lastIndex()) {
             return false;
         }
-        if (index >= past.journal().firstIndex()
-                && past.journal().entry(index, null).timeMillis() / 1_000 == seconds) {
+        Optional<Entry> next = firstEntryFrom(past, index);
+        if (next.filter(entry -> entry.index() == index && entry.timeMillis() / 1_000 == seconds)
+                .isPresent()) {
             return true;
         }
         try (Replayer replayer = timeline.at(index, ProgressListener.NONE)) {
-            return replayer.tree().find("").mtime() == seconds; // the date of a state
+            long stateSeconds = replayer.tree().find("").mtime(); // the date of a state
+            // Of a state that the archive has omitted, only the changes around it are dated.
+            boolean isOmitted = next.filter(entry -> entry.index() > index).isPresent();
+            return stateSeconds == seconds
+                    || (isOmitted
+                            && stateSeconds <= seconds
+                            && seconds <= next.get().timeMillis() / 1_000);
+        }
+    }
+
+    /** The entry at an index, or the next one that the archive has kept. */
+    private static Optional<Entry> firstEntryFrom(OpenPast past, long index) throws IOException {
+        if (index >= past.journal().firstIndex()) {
+            return Optional.of(past.journal().entry(index, null));
+        }
+        if (index == past.timeline().baseIndex()) {
+            return Optional.empty();
+        }
+        try (JournalReader reader = past.timeline().entriesFrom(index)) {
+            return Optional.ofNullable(reader.next());
         }
     }
 

@@ -73,7 +73,7 @@ public final class RecentSaves {
     /** Applies all entries up to one that the journal has. */
     public void applyUpTo(long index) throws IOException {
         while (replayer.tree().appliedIndex() < index) {
-            apply(replayer.next());
+            apply(replayer.next(index));
         }
     }
 

@@ -273,13 +273,15 @@ public final class RedactionSearch {
             baseLines.addAll(tree.clusterLog().newest(ClusterLog.LINES_MAX));
             Collections.reverse(baseLines);
             baseLines.forEach(texts::look);
-            long count = timeline.lastIndex() - base;
-            for (long i = 1; i <= count; i++) {
-                apply(replayer, tree);
-                progress.advance(i, count);
+            long last = timeline.lastIndex();
+            while (tree.appliedIndex() < last) {
+                Entry entry = replayer.next(last);
+                tree = replayer.tree();
+                apply(entry, replayer, tree);
+                progress.advance(entry.index() - base, last - base);
             }
             for (Map.Entry<Long, Content> present : contents.entrySet()) {
-                if (present.getValue().path != null) {
+                if (present.getValue().path != null && tree.get(present.getKey()) != null) {
                     holders.add(requireOther(tree.pathOf(present.getKey())));
                 }
             }
@@ -390,11 +392,7 @@ public final class RedactionSearch {
 
     // --- replay ---------------------------------------------------------------------------------
 
-    private void apply(Replayer replayer, Tree tree) throws IOException {
-        Entry entry = replayer.next();
-        if (entry == null) {
-            throw new UserException("the journal became shorter while it was read; try it again");
-        }
+    private void apply(Entry entry, Replayer replayer, Tree tree) throws IOException {
         texts.look(entry);
         lookAtName(entry.by().apiUser());
         if (entry.mutation() instanceof Mutation.LogMessage line) {

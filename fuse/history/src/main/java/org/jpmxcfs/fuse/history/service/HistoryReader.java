@@ -41,6 +41,7 @@ import org.jpmxcfs.materializer.history.LiveHistory;
 import org.jpmxcfs.materializer.history.PastFiles;
 import org.jpmxcfs.materializer.history.PathVersion;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.GuardedQuery;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.views.GuestPath;
@@ -69,8 +70,10 @@ public final class HistoryReader implements AutoCloseable {
      * What was at a path after an entry.
      *
      * @param children the contents of a directory; empty for a file
+     * @param caveat what they may lack; see {@link OpenPast#caveatAt}
      */
-    public record PastFile(long index, PathVersion version, List<Attributes> children) {}
+    public record PastFile(
+            long index, PathVersion version, List<Attributes> children, Optional<String> caveat) {}
 
     HistoryReader(HistoryService service, ProgressListener progress) {
         this.service = service;
@@ -159,10 +162,16 @@ public final class HistoryReader implements AutoCloseable {
                 || path.isEmpty()
                 || readSteps(steps -> steps.knows(path))
                 || readPast(
-                        past ->
-                                new PastFiles(past.timeline(), progress)
-                                        .underAnyName(path, past.timeline().baseIndex())
-                                        .isPresent());
+                        past -> {
+                            Timeline timeline = past.timeline();
+                            long oldest =
+                                    timeline.isKept(path, timeline.baseIndex())
+                                            ? timeline.baseIndex()
+                                            : timeline.journalBaseIndex();
+                            return new PastFiles(timeline, progress)
+                                    .underAnyName(path, oldest)
+                                    .isPresent();
+                        });
     }
 
     /** The change that a word names; empty if it has not the form of a name. */
@@ -256,10 +265,11 @@ public final class HistoryReader implements AutoCloseable {
                 past -> {
                     PathVersion version = subject.at(past, index, progress);
                     if (!version.isDirectory()) {
-                        return new PastFile(index, version, List.of());
+                        return new PastFile(index, version, List.of(), Optional.empty());
                     }
                     try (PastState then = past.at(index, progress)) {
-                        return new PastFile(index, version, then.list(version.path()));
+                        return new PastFile(
+                                index, version, then.list(version.path()), past.caveatAt(index));
                     }
                 });
     }

@@ -259,7 +259,7 @@ final class ChangeRecorder {
                 step.version());
         if (step.transfer().isPresent()) {
             database.run(
-                    "INSERT INTO gaps VALUES (?, ?, ?, ?, ?)",
+                    "INSERT INTO gaps VALUES (?, ?, ?, ?, ?, 0)",
                     entry.index(),
                     step.transfer().get().versionBefore(),
                     step.version(),

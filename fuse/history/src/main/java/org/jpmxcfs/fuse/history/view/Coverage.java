@@ -39,6 +39,7 @@ public final class Coverage {
      *     lastIndex}
      * @param versionBefore 0 if there was no tree, or that of another cluster
      * @param fromMillis the time of the last step that is known; 0 at the start of the history
+     * @param isDeleted whether its steps were recorded, and retention has deleted them
      */
     public record Gap(
             long firstIndex,
@@ -46,7 +47,8 @@ public final class Coverage {
             long versionBefore,
             long versionAfter,
             long fromMillis,
-            long toMillis) {
+            long toMillis,
+            boolean isDeleted) {
         /** What all interfaces call the object of its row. */
         public static final String OBJECT = "history";
 
@@ -63,7 +65,13 @@ public final class Coverage {
         /** What is left of it if another history has the steps up to the end of a period. */
         public Gap after(Period period) {
             return new Gap(
-                    firstIndex, lastIndex, period.last, versionAfter, period.endMillis, toMillis);
+                    firstIndex,
+                    lastIndex,
+                    period.last,
+                    versionAfter,
+                    period.endMillis,
+                    toMillis,
+                    false);
         }
 
         /** Whether it was over before all that a query asks for. */
@@ -98,7 +106,9 @@ public final class Coverage {
         public String words(ZoneId zone) {
             var to = Instant.ofEpochMilli(toMillis).atZone(zone);
             return isStart()
-                    ? "not recorded before " + TIME.format(to) + ZONE.format(to)
+                    ? (isDeleted ? "deleted up to " : "not recorded before ")
+                            + TIME.format(to)
+                            + ZONE.format(to)
                     : "not recorded " + span(List.of(this), zone);
         }
 
@@ -117,7 +127,7 @@ public final class Coverage {
         database.visit(
                 """
                 SELECT g.entry, g.version_before, g.version_after, g.from_millis, g.to_millis,
-                    s.entry, c.time_millis
+                    s.entry, c.time_millis, g.is_deleted
                 FROM gaps g
                 LEFT JOIN steps s ON s.entry = (SELECT max(entry) FROM steps WHERE entry < g.entry)
                 LEFT JOIN change_log c ON c.id = s.change ORDER BY g.entry""",
@@ -133,7 +143,8 @@ public final class Coverage {
                                     row.number(2),
                                     row.number(3),
                                     fromMillis,
-                                    row.number(5)),
+                                    row.number(5),
+                                    row.number(8) != 0),
                             row.number(6));
                     return true;
                 });
@@ -157,7 +168,8 @@ public final class Coverage {
                         resets ? 0 : last.versionBefore,
                         next.versionAfter,
                         last.fromMillis,
-                        next.toMillis));
+                        next.toMillis,
+                        last.isDeleted));
     }
 
     /** Whether a change is the difference that a gap has left, of unknown time and author. */
@@ -185,7 +197,9 @@ public final class Coverage {
             return first.words(zone);
         }
         return first.isStart()
-                ? first.words(zone) + ", nor " + span(gaps.subList(1, gaps.size()), zone)
+                ? first.words(zone)
+                        + (first.isDeleted ? ", and not recorded " : ", nor ")
+                        + span(gaps.subList(1, gaps.size()), zone)
                 : "not recorded " + span(gaps, zone);
     }
 

@@ -105,16 +105,32 @@ final class StepReader {
         static final RawFile MOVED_AWAY = new RawFile(PathState.MOVED_AWAY, 0, Optional.empty());
     }
 
+    /** The fingerprint of all archived states: their entries are final and synced. */
+    static final String ARCHIVED = "archived";
+
     private final Replayer replayer;
-    private final Tree tree;
+    private Tree tree; // that of the replayer
     private volatile Bookmark bookmark = new Bookmark(0, null);
 
     /** Begins after the entry that a replayer has reached. */
     StepReader(Replayer replayer) throws IOException {
         this.replayer = replayer;
         replayer.handOver();
-        replayer.close(); // only its reader; each call of read brings entries of its own
+        followReplayer();
+    }
+
+    /** Entries of the archive come from the replayer; each call of read brings the journal's. */
+    private void followReplayer() throws IOException {
+        replayer.leaveArchive();
         tree = replayer.tree();
+        if (!replayer.isInArchive()) {
+            replayer.close(); // only its reader
+        }
+    }
+
+    /** Releases the archive, if it is still being read. */
+    void close() {
+        replayer.close();
     }
 
     Tree tree() {
@@ -132,6 +148,9 @@ final class StepReader {
     /** Applies entries up to {@code last}; after the first, only until {@code shouldStop}. */
     void read(EntrySource entries, long last, Subscriber subscriber, BooleanSupplier shouldStop)
             throws IOException {
+        if (replayer.isInArchive() && !readArchived(last, subscriber, shouldStop)) {
+            return;
+        }
         long index = tree.appliedIndex();
         if (index >= last) {
             return;
@@ -153,8 +172,27 @@ final class StepReader {
         replayer.handOver();
     }
 
+    /** Returns false if it was stopped. */
+    private boolean readArchived(long last, Subscriber subscriber, BooleanSupplier shouldStop)
+            throws IOException {
+        boolean isStopped = false;
+        while (replayer.isInArchive() && tree.appliedIndex() < last && !isStopped) {
+            Entry entry = replayer.next(last);
+            Optional<Step> step = apply(entry);
+            followReplayer();
+            subscriber.accept(
+                    new Applied(entry.index(), step, LateAuthor.of(entry), fingerprint()));
+            isStopped = shouldStop.getAsBoolean();
+        }
+        replayer.handOver();
+        return !isStopped;
+    }
+
     /** The checksum tells a transfer from the lost entries that had led to the same tree. */
     String fingerprint() {
+        if (replayer.isInArchive()) {
+            return ARCHIVED;
+        }
         return tree.version()
                 + " "
                 + tree.root().mtime()

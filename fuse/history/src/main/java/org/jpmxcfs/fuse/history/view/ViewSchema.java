@@ -8,7 +8,7 @@ import org.jpmxcfs.materializer.sqlite.DerivedDatabase;
 /** The tables of the view. A view of another {@link #FORMAT} is built again, never migrated. */
 final class ViewSchema {
     /** Raise it with each change of the tables, or of what the same journal puts into them. */
-    static final int FORMAT = 18;
+    static final int FORMAT = 19;
 
     /** The end of a fact that still holds, or of a guest that still exists. */
     static final long OPEN = Long.MAX_VALUE;
@@ -21,7 +21,7 @@ final class ViewSchema {
             -- One row. The view has all entries up to position; later ones may have changed nothing.
             CREATE TABLE state (
                 journal TEXT, redactions INTEGER, base INTEGER, position INTEGER, tree TEXT,
-                settings TEXT);
+                settings TEXT, last_gap TEXT);
             CREATE TABLE nodes (id INTEGER PRIMARY KEY, name TEXT);
             CREATE TABLE authors (
                 id INTEGER PRIMARY KEY, uid INTEGER, login_uid INTEGER, program TEXT, api_user TEXT,
@@ -50,7 +50,7 @@ final class ViewSchema {
             -- A row for each state transfer, and one for the journal's base; see Coverage.
             CREATE TABLE gaps (
                 entry INTEGER PRIMARY KEY, version_before INTEGER, version_after INTEGER,
-                from_millis INTEGER, to_millis INTEGER);
+                from_millis INTEGER, to_millis INTEGER, is_deleted INTEGER);
 
             -- No other change touches a path between its first and last entry. The uids of a guest are
             -- NULL unless it lost or replaced one, and empty where it had none.

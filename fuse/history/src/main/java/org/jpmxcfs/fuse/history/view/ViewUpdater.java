@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.jpmxcfs.fuse.audit.RedactedEntries;
+import org.jpmxcfs.fuse.archive.OpenArchive;
+import org.jpmxcfs.fuse.audit.PastRevision;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.DiskLimits;
 import org.jpmxcfs.fuse.history.view.StepReader.Applied;
@@ -34,15 +35,17 @@ import org.jpmxcfs.materializer.tree.Tree;
  * that change nothing in the view cause no write. The updater keeps no segment from being deleted.
  *
  * <p>It replays the journal on a tree of its own until it can subscribe to a {@link
- * JournalFollower}.
+ * JournalFollower}. A new view is built from the archive as far as that reaches, which takes time
+ * by changes and not by HA's entries.
  */
 final class ViewUpdater implements AutoCloseable {
     /**
      * What a view was made of. A redaction changes entries that it has read.
      *
      * @param settings see {@link KnownSettings#digest}; that table says what is a secret
+     * @param lastGap see {@link OpenArchive#lastGapIn}
      */
-    private record Source(String journal, long redactions, String settings) {}
+    private record Source(String journal, long redactions, String settings, String lastGap) {}
 
     /** The row of the table {@code state}. */
     private record State(Source source, long base, long position, String tree) {}
@@ -56,12 +59,14 @@ final class ViewUpdater implements AutoCloseable {
     private DerivedDatabase database;
     private ChangeBounds bounds;
     private Timeline timeline; // also null while it is subscribed
+    private Optional<OpenArchive> archive = Optional.empty(); // open with the timeline
     private StepReader steps;
     private ChangeRecorder recorder;
     private StepWindow window;
 
     private Source source;
-    private long firstIndex; // of the journal when it was opened
+    private PastRevision revision; // when it was opened
+    private long firstIndex; // of the journal at that time
     private long stored; // the position in the file
     private Map<Integer, String> nodes = Map.of(); // as they are in the file
     private volatile long base;
@@ -106,22 +111,26 @@ final class ViewUpdater implements AutoCloseable {
      */
     void advance(EntrySource entries, UUID journal, BooleanSupplier shouldStop) throws IOException {
         try {
+            PastRevision now = PastRevision.of(data);
             Source present =
                     new Source(
                             journal.toString(),
-                            RedactedEntries.of(data).count(),
-                            KnownSettings.digest());
+                            now.redactionCount(),
+                            KnownSettings.digest(),
+                            OpenArchive.lastGapIn(data.journal()));
+            boolean mayHaveNewBase = firstIndex != entries.firstIndex() || !now.equals(revision);
             boolean isOfJournal =
                     database != null
                             && database.isInPlace()
                             && bounds.isInPlace()
                             && present.equals(source)
                             && position <= entries.lastIndex();
-            if (isOfJournal && firstIndex != entries.firstIndex()) {
+            if (isOfJournal && mayHaveNewBase) {
                 store(); // the base may have passed the stored position
             }
-            if (!isOfJournal || firstIndex != entries.firstIndex()) {
+            if (!isOfJournal || mayHaveNewBase) {
                 release();
+                revision = now;
                 source = present;
                 open(entries, journal);
             }
@@ -160,6 +169,11 @@ final class ViewUpdater implements AutoCloseable {
     private void open(EntrySource entries, UUID journal) throws IOException {
         firstIndex = entries.firstIndex();
         timeline = Timeline.open(entries, journal, data.base(), HistoryIndex.in(data.journal()));
+        archive = OpenArchive.find(data.journal(), journal);
+        if (archive.isPresent()) {
+            archive.get().records().unlock();
+            timeline.extendBy(archive.get().timeline());
+        }
         base = timeline.baseIndex();
         if (Files.notExists(file.getParent())) {
             Files.createDirectory(file.getParent(), FileTree.OWNER_ONLY);
@@ -167,21 +181,29 @@ final class ViewUpdater implements AutoCloseable {
         requireSpace();
         bounds = ChangeBounds.open(boundsFile, entries.lastIndex());
         bounds.adopt(data.view(), journal); // before a view of another release is replaced
-        bounds.dropUpTo(base);
+        // An archive that lacks its newest entries, or cannot be read now, may return.
+        bounds.dropUpTo(
+                archive.isPresent() || !OpenArchive.isIn(data.journal())
+                        ? Math.min(base, archivedBase())
+                        : 0);
         database = openOrReplace();
         Optional<State> state = ViewSchema.isIn(database) ? state() : Optional.empty();
         if (state.isEmpty() || !resume(state.get(), entries)) {
-            create();
+            create(entries);
         }
         defectCount = recorder.countDefects();
     }
 
+    private long archivedBase() {
+        return archive.map(open -> open.timeline().baseIndex()).orElse(Long.MAX_VALUE);
+    }
+
     private Optional<State> state() throws IOException {
         return database.first(
-                "SELECT journal, redactions, base, position, tree, settings FROM state",
+                "SELECT journal, redactions, base, position, tree, settings, last_gap FROM state",
                 row ->
                         new State(
-                                new Source(row.text(1), row.number(2), row.text(6)),
+                                new Source(row.text(1), row.number(2), row.text(6), row.text(7)),
                                 row.number(3),
                                 row.number(4),
                                 row.text(5)));
@@ -195,6 +217,7 @@ final class ViewUpdater implements AutoCloseable {
                 || state.position() > timeline.lastIndex()) {
             return false;
         }
+        long seam = state.tree().equals(StepReader.ARCHIVED) ? lastArchived(entries) : 0;
         stored = state.position();
         nodes = new ChangeReader(database).nodes().names();
         RollbackLog log = new RollbackLog(database);
@@ -205,12 +228,12 @@ final class ViewUpdater implements AutoCloseable {
             beginWriting();
             log.rollBack(beforeWindow + 1);
             ViewSchema.dropUpTo(database, base);
-            replayTo(base);
+            replayTo(base, 0);
             recordStart();
         }
         recorder = new ChangeRecorder(database, bounds.firstEntry());
         window = new StepWindow(database, recorder, bounds, hasNewBase ? beforeWindow : stored);
-        replayTo(beforeWindow);
+        replayTo(beforeWindow, seam);
         steps.read(entries, stored, this::apply, () -> false);
         // After a power failure, other entries may have the indexes of those that were lost.
         // The fingerprint of an earlier release lacks the last field.
@@ -223,19 +246,20 @@ final class ViewUpdater implements AutoCloseable {
         return true;
     }
 
-    private void create() throws IOException {
+    private void create(EntrySource entries) throws IOException {
         database.close();
         DerivedDatabase.delete(file);
         database = DerivedDatabase.toWrite(file);
-        replayTo(base);
+        replayTo(base, lastArchived(entries));
         begin();
         ViewSchema.create(database);
         database.run(
-                "INSERT INTO state VALUES (?, ?, ?, 0, '', ?)",
+                "INSERT INTO state VALUES (?, ?, ?, 0, '', ?, ?)",
                 source.journal(),
                 source.redactions(),
                 base,
-                source.settings());
+                source.settings(),
+                source.lastGap());
         nodes = Map.of();
         recorder = new ChangeRecorder(database, bounds.firstEntry());
         window = new StepWindow(database, recorder, bounds, base);
@@ -250,15 +274,42 @@ final class ViewUpdater implements AutoCloseable {
         Tree start = steps.tree();
         if (start.nodeCount() > 1) {
             database.run(
-                    "INSERT INTO gaps VALUES (?, 0, ?, 0, ?)",
+                    "INSERT INTO gaps VALUES (?, 0, ?, 0, ?, ?)",
                     position,
                     start.version(),
-                    start.root().mtime() * 1_000);
+                    start.root().mtime() * 1_000,
+                    hasDeletedHistory() ? 1 : 0);
         }
     }
 
-    private void replayTo(long index) throws IOException {
-        steps = new StepReader(timeline.at(index, ProgressListener.NONE));
+    private boolean hasDeletedHistory() throws IOException {
+        if (archivedBase() == base) {
+            return archive.orElseThrow().hasDeletedHistory();
+        }
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {
+            return journal.hasDroppedEntries() || timeline.isBaseAdvanced();
+        }
+    }
+
+    /** The last entry that the archive can supply in place of the journal; 0 for none. */
+    private long lastArchived(EntrySource entries) throws IOException {
+        return archivedBase() == base && archive.orElseThrow().matches(entries)
+                ? archive.orElseThrow().entries().lastIndex()
+                : 0;
+    }
+
+    /** Begins after an entry, and reads the archive up to {@code seam} if that is later. */
+    private void replayTo(long index, long seam) throws IOException {
+        if (steps != null) {
+            steps.close();
+        }
+        steps =
+                new StepReader(
+                        seam > Math.max(index, timeline.journalBaseIndex())
+                                ? archive.orElseThrow()
+                                        .timeline()
+                                        .replayerInto(timeline, index, seam, ProgressListener.NONE)
+                                : timeline.at(index, ProgressListener.NONE));
         position = index;
         fingerprint = steps.fingerprint();
     }
@@ -289,7 +340,7 @@ final class ViewUpdater implements AutoCloseable {
 
     /** Gives up its own tree if the follower has one at the same entry. */
     void trySubscribe() throws IOException {
-        if (timeline == null) {
+        if (timeline == null || fingerprint.equals(StepReader.ARCHIVED)) {
             return;
         }
         Optional<StepReader> shared = follower.flatMap(one -> one.subscribe(position));
@@ -385,6 +436,8 @@ final class ViewUpdater implements AutoCloseable {
         }
         if (steps != null && timeline == null) {
             follower.orElseThrow().unsubscribe();
+        } else if (steps != null) {
+            steps.close();
         }
         database = null;
         steps = null;
@@ -402,9 +455,11 @@ final class ViewUpdater implements AutoCloseable {
 
     private void closeTimeline() throws IOException {
         Timeline open = timeline;
-        timeline = null;
-        if (open != null) {
-            open.close();
+        OpenArchive archived = archive.orElse(null);
+        try (open;
+                archived) {
+            timeline = null;
+            archive = Optional.empty();
         }
     }
 

@@ -45,7 +45,7 @@ class ChangeBoundsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldKeepTheChangesOfTheLastRelease(boolean hasView) throws IOException {
-        DataDirectory data = ReleasedDataTest.unpack("d4d2155e", dir);
+        DataDirectory data = ReleasedData.unpack("d4d2155e", dir);
         if (!hasView) {
             DerivedDatabase.delete(data.view());
         }
@@ -57,7 +57,7 @@ class ChangeBoundsTest {
 
     @Test
     void shouldKeepWhatAnotherRuleHasJoinedAndSplit() throws IOException {
-        DataDirectory data = ReleasedDataTest.unpack("d4d2155e", dir);
+        DataDirectory data = ReleasedData.unpack("d4d2155e", dir);
         try (DerivedDatabase older = DerivedDatabase.toWrite(data.view())) {
             older.run("UPDATE steps SET change = 20 WHERE entry = 23");
             older.run("UPDATE steps SET change = 26 WHERE entry = 26");

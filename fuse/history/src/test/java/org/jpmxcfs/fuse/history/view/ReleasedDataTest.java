@@ -4,13 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.history.ChangeFilter;
@@ -70,22 +67,7 @@ class ReleasedDataTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        data = unpack(release, dir);
-    }
-
-    static DataDirectory unpack(String release, Path dir) throws IOException {
-        String name = "/released/data-" + release + ".zip";
-        try (ZipInputStream files =
-                new ZipInputStream(ReleasedDataTest.class.getResourceAsStream(name))) {
-            for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
-                if (file.isDirectory()) {
-                    Files.createDirectories(dir.resolve(file.getName()));
-                } else {
-                    Files.copy(files, dir.resolve(file.getName()));
-                }
-            }
-        }
-        return new DataDirectory(dir);
+        data = ReleasedData.unpack(release, dir);
     }
 
     @Test

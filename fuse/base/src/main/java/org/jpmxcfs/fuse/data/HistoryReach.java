@@ -1,0 +1,81 @@
+package org.jpmxcfs.fuse.data;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jpmxcfs.fuse.archive.Archive;
+import org.jpmxcfs.log.chronicle.JournalStat;
+import org.jpmxcfs.log.chronicle.JournalStat.SegmentStat;
+import org.jpmxcfs.log.util.Plural;
+
+/**
+ * How far back the history of a node reaches.
+ *
+ * @param expected how far it will at its present rate of growth; empty while that is unknown
+ * @param warning that the size limit deletes what the age limit would keep; otherwise empty
+ */
+public record HistoryReach(Duration present, Optional<Duration> expected, String warning) {
+    /** Retention leaves at least this share of a limit filled. */
+    private static final double FILLED_SHARE_MIN = 0.75;
+
+    /**
+     * Judges by the sizes and ages of the segments.
+     *
+     * @param bytesMax of journal and archive together; less than the limit on a small disk
+     */
+    static HistoryReach of(
+            History limits,
+            long bytesMax,
+            JournalStat journal,
+            Optional<Archive.State> archive,
+            long nowMillis) {
+        long oldestMillis = journal.segments().get(0).startedMillis();
+        if (archive.isPresent() && archive.get().lastIndex() + 1 >= journal.firstIndex()) {
+            oldestMillis =
+                    Math.min(
+                            oldestMillis,
+                            archive.get().records().segments().get(0).startedMillis());
+        }
+        Duration present = Duration.ofMillis(Math.max(0, nowMillis - oldestMillis));
+        long shareBytes = limits.archiveBytesMax(bytesMax);
+        JournalStat lasting = archive.map(Archive.State::records).orElse(journal);
+        // Without an archive, the journal's rate is only an upper bound.
+        Optional<Duration> expected =
+                timeToFill(lasting.segments(), (long) (FILLED_SHARE_MIN * shareBytes))
+                        .filter(time -> archive.isPresent() || time.compareTo(limits.age()) >= 0)
+                        .map(time -> time.compareTo(limits.age()) < 0 ? time : limits.age());
+        boolean isCutShort =
+                limits.isAgeExpected()
+                        && archive.filter(Archive.State::hasDeletedHistory).isPresent()
+                        && lasting.diskBytes() >= shareBytes / 2
+                        && present.compareTo(limits.age()) < 0
+                        && expected.filter(time -> time.compareTo(limits.age()) < 0).isPresent();
+        return new HistoryReach(
+                present, expected, isCutShort ? warning(limits, bytesMax, present) : "");
+    }
+
+    /** The newest segment is left out, because it is not compressed yet. */
+    private static Optional<Duration> timeToFill(List<SegmentStat> segments, long bytes) {
+        SegmentStat newest = segments.get(segments.size() - 1);
+        long endedBytes =
+                segments.stream().mapToLong(SegmentStat::diskBytes).sum() - newest.diskBytes();
+        long millis = newest.startedMillis() - segments.get(0).startedMillis();
+        return endedBytes == 0 || millis <= 0
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis((long) ((double) millis * bytes / endedBytes)));
+    }
+
+    private static String warning(History limits, long bytesMax, Duration present) {
+        String reach =
+                present.toDays() > 0
+                        ? Plural.of(present.toDays(), "day")
+                        : Plural.of(present.toMinutes(), "minute");
+        String cause =
+                bytesMax < limits.bytes()
+                        ? "its disk leaves it %d MiB: make room there".formatted(bytesMax >> 20)
+                        : "it has reached the size of --history=%s: raise that, or name only a size"
+                                .formatted(limits.text());
+        return "the history reaches back only %s, less than its age limit, since %s"
+                .formatted(reach, cause);
+    }
+}

@@ -1,0 +1,166 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jpmxcfs.fuse.archive.OpenArchive;
+import org.jpmxcfs.fuse.past.OpenPast;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How journal and archive share the limits of the history. */
+@Tag("slow")
+class ArchiveRetentionTest {
+    private static final History LIMITS = new History(Duration.ofDays(1), 2 << 20);
+    private static final String STATUS = "ha/manager_status";
+
+    @TempDir private Path directory;
+    private final Random random = new Random(1);
+    private final AtomicLong passedMillis = new AtomicLong();
+    private StoredNode node;
+    private Retention retention;
+
+    @BeforeEach
+    void grant() throws IOException {
+        node = StoredNode.open(directory);
+        retention = retention(LIMITS);
+        node.makeDirectory("ha");
+        node.write("user.cfg", "acl:1:/:eve@pve:Administrator:\n");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        node.close();
+    }
+
+    @Test
+    void shouldKeepChangesWhileHaFillsTheJournal() throws IOException {
+        rewrite(STATUS, 3);
+
+        assertTrue(node.journal.firstIndex() > 4);
+        assertTrue(hasGrant());
+        assertWithinSize();
+        assertEquals("", retention.reach().warning());
+    }
+
+    @Test
+    void shouldWarnOnceTheSizeDeletesYoungChanges() throws IOException {
+        rewrite("notes.txt", 5);
+
+        assertFalse(hasGrant());
+        assertWithinSize();
+        HistoryReach reach = retention.reach();
+        assertTrue(
+                reach.warning().contains("reached the size of --history=1d,2MiB"), reach::toString);
+        assertTrue(reach.expected().orElseThrow().compareTo(LIMITS.age()) < 0);
+        assertEquals("", retention(LIMITS.withOnlySizeNamed()).reach().warning());
+    }
+
+    @Test
+    void shouldDeleteArchivedChangesAtTheAgeLimit() throws IOException {
+        rewrite("notes.txt", 1);
+        rewrite(STATUS, 2);
+        assertTrue(hasGrant());
+
+        passedMillis.set(Duration.ofHours(26).toMillis());
+        retention.drop();
+
+        assertFalse(hasGrant());
+        assertEquals("", retention.reach().warning());
+    }
+
+    @Test
+    void shouldNotBeginAnArchiveForWhatIsTooOld() throws IOException {
+        node.journal.endSegment();
+        node.write(STATUS, "{}");
+        node.materializer.flush();
+
+        passedMillis.set(Duration.ofHours(26).toMillis());
+
+        assertTrue(retention.drop());
+        assertFalse(OpenArchive.isIn(node.data().journal()));
+    }
+
+    @Test
+    void shouldAnnounceWhatALowerLimitDeletesOfTheArchive() throws IOException {
+        rewrite("notes.txt", 2);
+        rewrite(STATUS, 1);
+        List<String> notices = new ArrayList<>();
+
+        retention(new History(LIMITS.age(), 1 << 20)).announce(notices::add).drop();
+
+        assertEquals(1, notices.size());
+        assertTrue(notices.get(0).contains("lowered to 1d,1MiB"), notices::toString);
+    }
+
+    @Test
+    void shouldKeepTheSizeLimitWhileTheArchiveFails() throws IOException {
+        rewrite(STATUS, 2);
+        Files.writeString(OpenArchive.baseIn(node.data().journal()), "no database");
+
+        rewrite(STATUS, 3);
+
+        assertTrue(node.archive.trouble().contains("base.db is damaged"), node.archive::trouble);
+        assertWithinSize();
+    }
+
+    @Test
+    void shouldNotGuessTheReachFromTheJournalOfHa() throws IOException {
+        rewrite(STATUS, 1);
+
+        assertEquals(Optional.empty(), retention.reach().expected());
+    }
+
+    /** Writes so many mebibytes, and applies the limits meanwhile. */
+    private void rewrite(String path, int mebibytes) throws IOException {
+        byte[] bytes = new byte[16 << 10];
+        for (int i = 0; i < mebibytes * 32; i++) {
+            random.nextBytes(bytes);
+            node.write(path, HexFormat.of().formatHex(bytes));
+            if (i % 4 == 3) {
+                node.materializer.flush();
+                node.journal.sync(node.lastIndex());
+                retention.drop();
+            }
+        }
+    }
+
+    private boolean hasGrant() throws IOException {
+        try (OpenPast past = OpenPast.of(node.data())) {
+            return !past.changesOf("user.cfg").isEmpty();
+        }
+    }
+
+    /** Each newest segment has some space in advance. */
+    private void assertWithinSize() {
+        long bytes = node.journal.stat().diskBytes() + node.archive.diskBytes();
+        assertTrue(bytes <= LIMITS.bytes() + (256 << 10), bytes + " bytes");
+    }
+
+    private Retention retention(History limits) {
+        return new Retention(
+                limits,
+                node.journal,
+                node.materializer,
+                node.archive,
+                node.data(),
+                () -> Instant.now().plusMillis(passedMillis.get()),
+                () -> System.nanoTime() + Duration.ofMillis(passedMillis.get()).toNanos(),
+                index -> index);
+    }
+}
