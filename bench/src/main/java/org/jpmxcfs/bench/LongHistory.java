@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.jpmxcfs.bench.ha.HaRounds;
+import org.jpmxcfs.bench.ha.NightlyBackups;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
 import org.jpmxcfs.log.chronicle.JournalConfig;
 import org.jpmxcfs.log.model.Author;
@@ -49,6 +50,8 @@ public final class LongHistory implements Callable<Integer> {
 
     /** Entries of one round or change follow each other within this time. */
     private static final int PAUSE_MILLIS_MAX = 6;
+
+    private static final int BACKUP_MILLIS = 30_000;
 
     private static final long SEGMENT_MILLIS = Duration.ofHours(12).toMillis();
 
@@ -113,6 +116,12 @@ public final class LongHistory implements Callable<Integer> {
             description = "Write the entries of an observer, not those of a Raft member.")
     private boolean isObserver;
 
+    @Option(
+            names = "--backups",
+            description =
+                    "Back up all guests each night, which adds to the entries; needs --settings.")
+    private boolean hasBackups;
+
     private final HaRounds.Appender appender = this::append;
     private long[] requestIds; // the last one of each node
     private int[][] settings; // of each guest, those that change
@@ -156,10 +165,18 @@ public final class LongHistory implements Callable<Integer> {
         double changeCount = changes == null ? entries / ENTRIES_A_CHANGE : changes;
         long first = journal.lastIndex();
         long changed = 0;
-        while (journal.lastIndex() < entries) {
-            double share = (double) (journal.lastIndex() - first) / (entries - first);
+        NightlyBackups backups = new NightlyBackups(nodes, appender);
+        long nightCount = 0;
+        long ofBackups = 0; // entries
+        while (journal.lastIndex() - ofBackups < entries) {
+            double share = (double) (journal.lastIndex() - ofBackups - first) / (entries - first);
             timeMillis = Math.max(timeMillis, startMillis + (long) (share * lengthMillis));
-            if (changed < share * changeCount) {
+            if (hasBackups && nightCount + 0.1 < share * days) {
+                long before = journal.lastIndex();
+                backUp(backups, ha);
+                ofBackups += journal.lastIndex() - before;
+                nightCount++;
+            } else if (changed < share * changeCount) {
                 change(order.get((int) (changed++ % guests)));
             } else {
                 ha.next(timeMillis / 1000);
@@ -170,6 +187,33 @@ public final class LongHistory implements Callable<Integer> {
             }
         }
         compress();
+    }
+
+    /** The nodes work side by side, and HA writes between any two saves. */
+    private void backUp(NightlyBackups backups, HaRounds ha) throws IOException {
+        for (int node = 1; node <= nodes; node++) {
+            backups.start(node, timeMillis / 1000);
+        }
+        for (int first = 0; first < guests; first += nodes) {
+            for (boolean isLocked : List.of(true, false)) {
+                for (int guest = first; guest < Math.min(guests, first + nodes); guest++) {
+                    backups.save(nodeOf(guest), pathOf(guest), presentConfig(guest), isLocked);
+                    ha.renewLock(nodeOf(guest), timeMillis / 1000);
+                }
+                timeMillis += BACKUP_MILLIS;
+            }
+        }
+        for (int node = 1; node <= nodes; node++) {
+            backups.end(node);
+        }
+    }
+
+    private int nodeOf(int guest) {
+        return guest % nodes + 1;
+    }
+
+    private String pathOf(int guest) {
+        return "nodes/n%d/qemu-server/%d.conf".formatted(nodeOf(guest), FIRST_GUEST + guest);
     }
 
     private void compress() throws IOException {
@@ -194,9 +238,7 @@ public final class LongHistory implements Callable<Integer> {
     }
 
     private void change(int guest) throws IOException {
-        int node = guest % nodes + 1;
-        String file = "nodes/n%d/qemu-server/%d.conf".formatted(node, FIRST_GUEST + guest);
-        appender.save(node, user(), file, config(guest));
+        appender.save(nodeOf(guest), user(), pathOf(guest), config(guest));
     }
 
     private void append(int node, Author by, Mutation mutation) throws IOException {
@@ -208,22 +250,26 @@ public final class LongHistory implements Callable<Integer> {
 
     private String config(int guest) {
         if (isBySettings) {
-            int[] own = settings[guest];
-            own[random.nextInt(own.length)]++;
-            String mac = "%02X:%02X".formatted(guest >> 8 & 0xff, guest & 0xff);
-            return GUEST.formatted(
-                    guest,
-                    FIRST_GUEST + guest,
-                    1 + own[0],
-                    1_024 * (1 + own[1]),
-                    1 + own[2],
-                    8 + own[3],
-                    mac);
+            settings[guest][random.nextInt(settings[guest].length)]++;
+            return presentConfig(guest);
         }
         byte[] key = new byte[RANDOM_BYTES];
         random.nextBytes(key);
         return "cores: %d\nmemory: 4096\nname: guest-%d\nsshkeys: %s\n"
                 .formatted(1 + random.nextInt(8), guest, Base64.getEncoder().encodeToString(key));
+    }
+
+    private String presentConfig(int guest) {
+        int[] own = settings[guest];
+        String mac = "%02X:%02X".formatted(guest >> 8 & 0xff, guest & 0xff);
+        return GUEST.formatted(
+                guest,
+                FIRST_GUEST + guest,
+                1 + own[0],
+                1_024 * (1 + own[1]),
+                1 + own[2],
+                8 + own[3],
+                mac);
     }
 
     private Author user() {

@@ -135,9 +135,18 @@ public final class HaRounds {
         journal.save(MANAGER_NODE, by, "ha/manager_status", object(status));
     }
 
+    /** Appends the first entry of a node's agent in a round. */
+    public void renewLock(int node, long seconds) throws IOException {
+        journal.append(node, agent(node), new Mutation.SetMtime(agentLock(node), seconds));
+    }
+
+    private Author agent(int node) {
+        return service(node, AGENT_PID, "pve-ha-lrm");
+    }
+
     private void runAgent(int node, long seconds) throws IOException {
-        Author by = service(node, AGENT_PID, "pve-ha-lrm");
-        journal.append(node, by, new Mutation.SetMtime(agentLock(node), seconds));
+        Author by = agent(node);
+        renewLock(node, seconds);
         List<String> results = new ArrayList<>();
         for (int guest = node - 1; guest < uids.length; guest += nodeCount) {
             List<String> result =
