@@ -27,6 +27,7 @@ import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * Turns the tasks and logins of the cluster log into syslog messages. They have only parsed fields,
@@ -133,14 +134,24 @@ final class ActionFeed {
                 reports.add(endHour(entries, entry.index() - 1, format));
             }
             firstLogin = firstLogin.or(() -> Optional.of(login));
+        } else if (entry.mutation() instanceof LogMessage line
+                && line.tag().equals(LogLine.GAP_TAG)
+                && isOfOwnNode(line)) {
+            reports.add(
+                    SyslogReport.of(
+                            List.of(gapMessage(entry, line, format)),
+                            positionAfter(entry.index())));
         }
     }
 
     private Optional<LoggedAction> actionOf(Entry entry) {
-        return entry.mutation() instanceof LogMessage line
-                        && isOwnNode.test(Names.toText(line.node()))
+        return entry.mutation() instanceof LogMessage line && isOfOwnNode(line)
                 ? LoggedAction.parse(line.user(), line.text())
                 : Optional.empty();
+    }
+
+    private boolean isOfOwnNode(LogMessage line) {
+        return isOwnNode.test(Names.toText(line.node()));
     }
 
     /** Reports the logins from the held one up to an entry. */
@@ -206,6 +217,16 @@ final class ActionFeed {
         boolean hasFailed = task.result() == LoggedAction.Result.ERROR;
         int severity = hasFailed ? SyslogFormat.WARNING : SyslogFormat.NOTICE;
         return format.message(severity, entry.timeMillis(), "task", fields, Printable.line(text));
+    }
+
+    private static String gapMessage(Entry entry, LogMessage line, SyslogFormat format) {
+        ObjectNode fields =
+                SyslogFormat.fields()
+                        .put("firstIndex", entry.index())
+                        .put("lastIndex", entry.index());
+        String text = "the cluster log has a gap: " + Names.toText(line.text());
+        return format.message(
+                SyslogFormat.WARNING, entry.timeMillis(), "gap", fields, Printable.line(text));
     }
 
     /** Proxmox logs the renewal of a ticket like a login, hence "authenticated". */

@@ -13,6 +13,7 @@ import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.service.Subscription.Position;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,13 @@ class ActionFeedTest {
                         "tasks and logins of entries 1 to 1 were not reported: the journal no longer has them"),
                 texts());
         assertEquals(List.of("task qmstop 100 by bob@pve on node1: started"), texts());
+    }
+
+    @Test
+    void shouldReportAGapOfTheClusterLog() throws IOException {
+        story.add(new LogMessage(4, 1, "node1", "root", LogLine.GAP_TAG, "missing here: 3 lines"));
+
+        assertEquals(List.of("the cluster log has a gap: missing here: 3 lines"), texts());
     }
 
     private void restart(Set<ActionKind> kinds) {
