@@ -310,7 +310,7 @@
   // The daemon's words for a gap have the times of its own zone.
   function gapText(row) {
     if (row.gapEnd === 0) {
-      return "Earlier changes are not recorded";
+      return row.action === "deleted" ? "Earlier changes were deleted" : "Earlier changes are not recorded";
     }
     const until = timeText(row.gapEnd).replace(timeText(row.time).slice(0, "YYYY-MM-DD ".length), "");
     return `Changes were not recorded ${row.settings.length ? "at times " : ""}until ${until}`;

@@ -59,7 +59,7 @@ final class GapRows {
                 "",
                 Gap.OBJECT,
                 "",
-                "not recorded",
+                first.isDeleted() ? "deleted" : "not recorded",
                 words,
                 gaps.size() == 1 ? List.of() : each,
                 0,

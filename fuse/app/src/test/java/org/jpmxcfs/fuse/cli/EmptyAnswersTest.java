@@ -137,7 +137,7 @@ class EmptyAnswersTest {
         for (String word : List.of("storage.cfg", "nas", "100")) {
             CommandRun run = run("history " + word);
             assertEquals(0, run.status(), run::toString);
-            assertTrue(run.err().contains("; changes were not recorded before "), run::toString);
+            assertTrue(run.err().contains("; changes were deleted up to "), run::toString);
         }
     }
 

@@ -126,7 +126,7 @@ class TabGapsTest {
 
         try (HistoryView view = story.view()) {
             assertEquals(
-                    List.of("not recorded before 2024-11-22 15:02:00 Z"),
+                    List.of("deleted up to 2024-11-22 15:02:00 Z"),
                     view.coverage().gaps().stream().map(gap -> gap.words(ZoneOffset.UTC)).toList());
         }
     }
@@ -163,7 +163,7 @@ class TabGapsTest {
         String text =
                 CommandRun.of("history", "-n", count, "--data-dir=" + story.data.path()).out();
 
-        assertEquals(isShown, text.contains("not recorded before"), text);
+        assertEquals(isShown, text.contains("deleted up to"), text);
     }
 
     @Test
@@ -176,7 +176,7 @@ class TabGapsTest {
         story.later(ClusterStory.VIM).cutOff().save("a", "").delete("a").takeOver();
 
         assertEquals(
-                List.of("not recorded", "changed", "not recorded"),
+                List.of("not recorded", "changed", "deleted"),
                 page(0, 0, 50, 0, List.of()).changes().stream().map(Row::action).toList());
     }
 

@@ -288,7 +288,7 @@ class TabReadingTest {
         assertTrue(rows.get(0).gapEnd() >= rows.get(0).time());
         assertNull(rows.get(0).display().link());
         assertEquals(4, lines.size(), lines::toString);
-        assertTrue(lines.get(2).startsWith("Changes were not recorded before "), lines::toString);
+        assertTrue(lines.get(2).startsWith("Changes were deleted up to "), lines::toString);
         assertTrue(lines.get(3).startsWith("Changes were not recorded from "), lines::toString);
     }
 
