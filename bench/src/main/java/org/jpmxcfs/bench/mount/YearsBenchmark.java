@@ -100,6 +100,7 @@ public final class YearsBenchmark implements Callable<Integer> {
                         "view: built in %.0f s, with %d MiB at most in the daemon",
                         seconds, daemon.peakMebibytes());
                 measureAnswers();
+                measureLog();
             }
             printSize("view and bounds", bytesOf(data.view()) + bytesOf(data.changeBounds()));
         }
@@ -220,6 +221,22 @@ public final class YearsBenchmark implements Callable<Integer> {
             double newMillis = millis[1][RUNS / 2];
             table.line(
                     "%8.0f %8.0f %6.2f  %s", oldMillis, newMillis, oldMillis / newMillis, command);
+        }
+    }
+
+    private void measureLog() throws IOException, InterruptedException {
+        for (String command :
+                List.of(
+                        "log",
+                        "log " + LongHistory.FIRST_GUEST + " --since=30d",
+                        "log " + LongHistory.FIRST_GUEST + " --since=1y",
+                        "log --by=nobody --since=1y")) {
+            double[] millis = new double[3];
+            for (int i = 0; i < millis.length; i++) {
+                millis[i] = run(command.split(" ", -1));
+            }
+            Arrays.sort(millis);
+            table.line("%8.0f ms  %s", millis[1], command);
         }
     }
 

@@ -161,7 +161,7 @@ public final class Archiver {
     }
 
     /** Whether a transfer is that of a {@link #bridge}. */
-    static boolean isGap(Transfer.Begun begun) {
+    public static boolean isGap(Transfer.Begun begun) {
         return begun.source() == Transfer.Source.DATABASE && begun.reason().equals(GAP_REASON);
     }
 

@@ -106,6 +106,34 @@ class LogCommandTest {
     }
 
     @Test
+    @Tag("slow")
+    void aSearchCoversTheArchiveAndShowsItsGaps() throws IOException {
+        log(ERROR, "a", "root@pam", "archived");
+        node.archiveAll();
+        log(ERROR, "a", "root@pam", "lost");
+        logLogins(ClusterLog.LINES_MAX);
+        log(ERROR, "a", "root@pam", "in the base");
+        long base = node.lastIndex();
+        node.journal.endSegment();
+        log(ERROR, "a", "root@pam", "in journal and archive");
+        node.dropJournalUpTo(base);
+        node.archiveAll();
+        log(ERROR, "a", "root@pam", "in the journal");
+        logLogins(ClusterLog.LINES_MAX);
+        node.materializer.flush();
+
+        List<String> kept =
+                List.of("archived", "in the base", "in journal and archive", "in the journal");
+        assertEquals(kept, texts("--priority=err"));
+        assertEquals(kept, texts("--priority=err", "--since=1h"));
+        assertEquals(kept, texts("--grep=^(archived|lost|in )"));
+        assertEquals(kept.subList(1, 4), texts("--priority=err", "-n", "3"));
+        assertEquals(
+                "lines may be missing here: the history has a gap", texts("--since=1h").get(1));
+        assertTrue(run("--priority=err").err().contains("1 gap in this period"));
+    }
+
+    @Test
     void theJournalAloneHasEachLineOnceAndNoBookkeeping() throws IOException {
         LogMessage retried = new LogMessage(INFO, 5, "a", "root@pam", "qm", "retried");
         append(9, retried);

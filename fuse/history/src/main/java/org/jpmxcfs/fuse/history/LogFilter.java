@@ -14,12 +14,16 @@ import org.jpmxcfs.materializer.views.LogLine;
  * @param since only lines after this entry, or from this time on
  * @param until only lines up to this entry or time
  * @param content what else a line must satisfy
+ * @param mayMatchLogins false if no login can satisfy that
  */
 public record LogFilter(
-        Optional<Moment> since, Optional<Moment> until, Predicate<LogLine> content) {
+        Optional<Moment> since,
+        Optional<Moment> until,
+        Predicate<LogLine> content,
+        boolean mayMatchLogins) {
     /** The same selection from another moment on. */
     public LogFilter from(Moment moment) {
-        return new LogFilter(Optional.of(moment), until, content);
+        return new LogFilter(Optional.of(moment), until, content, mayMatchLogins);
     }
 
     /** The same selection among the lines that were recorded after an entry. */
@@ -27,7 +31,8 @@ public record LogFilter(
         return new LogFilter(
                 Optional.of(Moment.after(index)),
                 until,
-                line -> isInPeriod(line) && content.test(line));
+                line -> isInPeriod(line) && content.test(line),
+                mayMatchLogins);
     }
 
     /** Whether the period has a start, and lines before this first one would be part of it. */

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.history;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jpmxcfs.fuse.archive.ArchivedLog;
+import org.jpmxcfs.fuse.archive.OpenArchive;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.past.Moment;
 import org.jpmxcfs.fuse.past.OpenPast;
@@ -31,9 +34,10 @@ import org.jpmxcfs.materializer.views.LogLine;
  * One search of all lines of the cluster log that a node has kept. It needs no tree.
  *
  * <p>The lines are in {@link Part}s. From the newest to the oldest these are: the entries that the
- * database lacks, its table of the newest lines, each segment of the journal before those, and the
- * table of the base. A search for the newest lines reads no more parts than it needs. Lines are in
- * the order in which they were recorded; those read from the journal have the uid 0. One thread.
+ * database lacks, its table of the newest lines, each segment of the journal before those, the
+ * table of the base, each segment of the archive, and the table of the archive's base. A search for
+ * the newest lines reads no more parts than it needs. Lines are in the order in which they were
+ * recorded; those read from the journal have the uid 0. One thread.
  */
 public final class LogSearch implements AutoCloseable {
     /** A line can be in a segment that ended before its time, if its node's clock is ahead. */
@@ -44,6 +48,7 @@ public final class LogSearch implements AutoCloseable {
     private final ProgressListener progress;
     private final List<String> failures = new ArrayList<>();
     private ReadOnlyJournal journal; // null until it is needed
+    private Optional<OpenArchive> archive = Optional.empty(); // likewise, and if there is none
     private List<LogLine> table = List.of();
     private long storedIndex; // the last entry that the database has
     private LogLine newest; // of all that were read; null before the first
@@ -177,35 +182,76 @@ public final class LogSearch implements AutoCloseable {
             hasSkippedOlder = true;
             return List.of();
         }
-        List<Part> parts = new ArrayList<>(segmentsOf(1, tableStart - 1));
         long journalStart = journal().firstIndex();
-        long end = table.isEmpty() ? journalStart : Math.min(journalStart, tableStart);
-        if (!hasSkippedOlder && journalStart > 1 && Files.exists(data.base())) {
-            parts.add(0, () -> baseLinesBefore(end));
+        long first = firstOfPeriod();
+        List<Part> parts = new ArrayList<>();
+        if (first <= journalStart && journalStart > 1 && Files.exists(data.base())) {
+            parts.addAll(
+                    partsBefore(
+                            table.isEmpty() ? journalStart : Math.min(journalStart, tableStart)));
         }
+        if (!filter.mayMatchLogins() && archive().isPresent() && archive.get().matches(journal)) {
+            // The archive has the other lines, too, among far fewer entries.
+            long last = Math.min(tableStart - 1, archive.get().entries().lastIndex());
+            if (archive.get().entries().firstIndex() <= first && first <= last) {
+                parts.addAll(archivedParts(first, last));
+                first = last + 1;
+            }
+        }
+        parts.addAll(segmentsOf(first, tableStart - 1));
         return parts;
     }
 
-    private List<LogLine> baseLinesBefore(long index) throws StoreException {
-        return StoredLog.after(-1, data.base()).stream()
-                .filter(line -> line.index() < index)
+    /** The lines before an entry that is not after the journal's first. */
+    private List<Part> partsBefore(long index) throws IOException {
+        List<LogLine> ofBase = read(() -> linesBefore(index, data.base()));
+        long end = ofBase.isEmpty() ? index : ofBase.get(0).index();
+        List<Part> parts = new ArrayList<>();
+        if (archive().isPresent()) {
+            long archiveStart = Math.min(end, archive.get().entries().firstIndex());
+            parts.add(() -> linesBefore(archiveStart, OpenArchive.baseIn(data.journal())));
+            parts.addAll(archivedParts(Math.max(archiveStart, sinceIndex() + 1), end - 1));
+            hasSkippedOlder |=
+                    sinceIndex() >= archiveStart
+                            || archive.get().records().firstIndexSince(sinceMillis())
+                                    > archive.get().records().firstIndex();
+        }
+        parts.add(() -> ofBase);
+        return parts;
+    }
+
+    private static List<LogLine> linesBefore(long index, Path database) throws StoreException {
+        return StoredLog.after(-1, database).stream().filter(line -> line.index() < index).toList();
+    }
+
+    private List<Part> archivedParts(long first, long last) throws IOException {
+        ArchivedLog log = new ArchivedLog(archive.orElseThrow(), first, last);
+        return log.segmentsSince(sinceMillis()).stream()
+                .<Part>map(records -> () -> log.linesOf(records))
                 .toList();
     }
 
     /** One part for each segment with entries of this range that can have lines of the period. */
     private List<Part> segmentsOf(long first, long last) throws IOException {
-        long sinceMillis =
-                filter.since()
-                        .flatMap(Moment::asTime)
-                        .map(time -> time.minus(CLOCK_AHEAD_MAX).toEpochMilli())
-                        .orElse(Long.MIN_VALUE);
-        long start = Math.max(sinceIndex() + 1, journal().firstIndexSince(sinceMillis));
-        hasSkippedOlder |= start > journal().firstIndex();
         List<Part> parts = new ArrayList<>();
-        for (EntryRange range : journal().segmentsOf(Math.max(first, start), last)) {
+        for (EntryRange range : journal().segmentsOf(Math.max(first, firstOfPeriod()), last)) {
             parts.add(() -> linesOf(range));
         }
         return parts;
+    }
+
+    /** The first entry of the journal that can be a line of the period. */
+    private long firstOfPeriod() throws IOException {
+        long first = Math.max(sinceIndex() + 1, journal().firstIndexSince(sinceMillis()));
+        hasSkippedOlder |= first > journal.firstIndex();
+        return first;
+    }
+
+    private long sinceMillis() {
+        return filter.since()
+                .flatMap(Moment::asTime)
+                .map(time -> time.minus(CLOCK_AHEAD_MAX).toEpochMilli())
+                .orElse(Long.MIN_VALUE);
     }
 
     private List<LogLine> linesOf(EntryRange range) throws JournalException {
@@ -245,6 +291,14 @@ public final class LogSearch implements AutoCloseable {
         return journal;
     }
 
+    private Optional<OpenArchive> archive() throws IOException {
+        if (archive.isEmpty()) {
+            archive = OpenArchive.find(data.journal(), journal().id());
+            archive.ifPresent(open -> open.records().unlock());
+        }
+        return archive;
+    }
+
     private long lastFinalIndex() throws IOException {
         return OpenPast.finalEntries(journal(), data).lastIndex();
     }
@@ -272,9 +326,12 @@ public final class LogSearch implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         if (journal != null) {
             journal.close();
+        }
+        if (archive.isPresent()) {
+            archive.get().close();
         }
     }
 }

@@ -165,7 +165,10 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
         }
         behind.ifPresent(this::note);
         boolean isFlushed = behind.isEmpty() && DataDirLock.mountPoint(data).isPresent();
-        LogFilter filter = new LogFilter(bound(data, since), bound(data, until), content(data));
+        boolean mayMatchLogins = guest == null && (priority == null || priority > NOTICE);
+        LogFilter filter =
+                new LogFilter(
+                        bound(data, since), bound(data, until), content(data), mayMatchLogins);
         Optional<LogLine> last = printStored(data, filter, isFlushed);
         while (follow && !out.checkError()) {
             LockSupport.parkNanos(LOOK_AGAIN_AFTER.toNanos());
