@@ -37,7 +37,7 @@ final class HistoryDemand {
     private final Optional<LocalTime> mailTime;
     private final Optional<Tab> tab;
     private final Clock clock;
-    private long seenIndex; // when it last had work
+    private long seenIndex = -1; // when it last had work; the tree at entry 0 is work, too
 
     HistoryDemand(
             LongSupplier appliedIndex,

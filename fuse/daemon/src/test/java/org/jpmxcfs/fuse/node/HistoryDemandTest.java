@@ -25,19 +25,28 @@ class HistoryDemandTest {
     private static final Instant NOW = Instant.parse("2026-12-01T00:00:30Z");
 
     private long appliedIndex;
-    private long lastingIndex;
+    private long lastingIndex = -1;
 
     @Test
     void shouldHaveWorkOnceAfterALastingChangeOrABacklog() {
         HistoryDemand demand = demand(Optional.empty(), Optional.empty());
 
-        appliedIndex = HistoryDemand.BACKLOG_MAX;
+        appliedIndex = HistoryDemand.BACKLOG_MAX - 1;
         assertFalse(demand.look(false));
         appliedIndex++;
         assertTrue(demand.look(false));
         assertFalse(demand.look(false));
         lastingIndex = ++appliedIndex;
         assertTrue(demand.look(true));
+        assertFalse(demand.look(true));
+    }
+
+    @Test
+    void shouldHaveWorkOnceForTheFirstTreeOfANewJournal() {
+        lastingIndex = 0;
+        HistoryDemand demand = demand(Optional.empty(), Optional.empty());
+
+        assertTrue(demand.look(false));
         assertFalse(demand.look(true));
     }
 
