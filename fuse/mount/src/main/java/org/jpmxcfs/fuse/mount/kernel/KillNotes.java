@@ -1,7 +1,6 @@
 package org.jpmxcfs.fuse.mount.kernel;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jpmxcfs.fuse.files.ComputedInodes;
 import org.jpmxcfs.fuse.mount.ops.DirectoryEntry;
 import org.jpmxcfs.fuse.mount.ops.FileModes;
@@ -26,8 +28,10 @@ import org.slf4j.LoggerFactory;
  * see if it is removed while they have it open, and the name that an alias stands for.
  *
  * @param directory of the files; empty for a mount that ends with this process
+ * @param notedIds the nodes that have a file. Most have none, and a failing deletion would cost
+ *     each save a system call and an exception.
  */
-record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
+record KillNotes(UnansweredChanges unanswered, Optional<Path> directory, Set<Long> notedIds) {
     private static final Logger LOG = LoggerFactory.getLogger(KillNotes.class);
     private static final String CHANGES = "unanswered";
     private static final String NODES = "nodes";
@@ -52,7 +56,8 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
     }
 
     static KillNotes none() {
-        return new KillNotes(UnansweredChanges.forgotten(), Optional.empty());
+        return new KillNotes(
+                UnansweredChanges.forgotten(), Optional.empty(), ConcurrentHashMap.newKeySet());
     }
 
     /** Continues the notes of another process. */
@@ -61,11 +66,20 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
             return none();
         }
         Path nodes = Files.createDirectories(directory.get().resolve(NODES));
+        Set<Long> notedIds = ConcurrentHashMap.newKeySet();
+        try (Stream<Path> files = Files.list(nodes)) {
+            files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches("-?[0-9]+"))
+                    .forEach(name -> notedIds.add(Long.parseLong(name)));
+        }
         return new KillNotes(
-                UnansweredChanges.in(directory.get().resolve(CHANGES)), Optional.of(nodes));
+                UnansweredChanges.in(directory.get().resolve(CHANGES)),
+                Optional.of(nodes),
+                notedIds);
     }
 
     void keep(PassedMount.Node node) {
+        notedIds.add(node.id());
         try {
             DurableFiles.replace(file(node.id()), node.toBytes(), FileTree.OWNER_FILE);
         } catch (IOException e) {
@@ -74,7 +88,7 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
     }
 
     void forget(long id) {
-        if (directory.isPresent()) {
+        if (notedIds.remove(id)) {
             try {
                 Files.deleteIfExists(file(id));
             } catch (IOException e) {
@@ -88,16 +102,13 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
     }
 
     /** The nodes that were noted. */
-    private List<PassedMount.Node> noted() throws IOException {
+    private List<PassedMount.Node> noted() {
         List<PassedMount.Node> all = new ArrayList<>();
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(directory.orElseThrow(), "*[0-9]")) {
-            for (Path file : files) {
-                try {
-                    all.add(PassedMount.Node.of(Files.readAllBytes(file)));
-                } catch (IOException e) {
-                    LOG.warn("{}: an open file that was removed is lost: {}", file, e.toString());
-                }
+        for (long id : notedIds) {
+            try {
+                all.add(PassedMount.Node.of(Files.readAllBytes(file(id))));
+            } catch (IOException e) {
+                LOG.warn("{}: an open file that was removed is lost: {}", file(id), e.toString());
             }
         }
         return all;
@@ -107,7 +118,7 @@ record KillNotes(UnansweredChanges unanswered, Optional<Path> directory) {
      * What the kernel may know from a process that was killed: everything that is in the tree, and
      * what was noted.
      */
-    List<PassedMount.Node> everything(TreeOperations operations) throws IOException {
+    List<PassedMount.Node> everything(TreeOperations operations) {
         Map<Long, PassedMount.Node> all = new HashMap<>();
         for (long inode : operations.computed()) {
             Name name = new Name(TreeOperations.ROOT, operations.at(inode).path());
