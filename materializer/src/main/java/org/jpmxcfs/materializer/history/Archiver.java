@@ -15,6 +15,7 @@ import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeDifference;
 import org.jpmxcfs.materializer.views.ClusterLog;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * Selects the entries of a journal that an archive keeps, and makes {@linkplain ArchivedEntries its
@@ -152,9 +153,13 @@ public final class Archiver {
                             parts::add);
             parts.remove(parts.size() - 1); // the commit is the entry itself
             Mutation commit = new Transfer.Committed(RemovedContent.ofSize(Limits.CHECKSUM_BYTES));
+            long endSeconds =
+                    to.tree().clusterLog().newest(1).stream()
+                            .mapToLong(LogLine::timeSeconds)
+                            .reduce(root.mtime(), Math::max);
             append(
                     new Skip(lastIndex, nothing.root(), List.of(), parts),
-                    new Entry(journal.baseIndex(), 0, 0, 0, root.mtime() * 1_000, commit));
+                    new Entry(journal.baseIndex(), 0, 0, 0, endSeconds * 1_000, commit));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
