@@ -193,7 +193,7 @@ class AuditTrailTest {
     }
 
     @Test
-    void shouldSayThatAKnownHashIsOlderThanTheHistory() throws Exception {
+    void shouldSayThatAKnownHashIsOlderThanTheJournal() throws Exception {
         // given
         try (StoredNode node = StoredNode.open(dataDir)) {
             node.write("file", "x");
@@ -209,7 +209,7 @@ class AuditTrailTest {
                 CommandRun.of("audit", "verify", "--json", "--known", old, dataDir.toString());
         // then
         assertEquals("", text.err());
-        assertTrue(text.out().contains("entry 0 is older than the history"), text.out());
+        assertTrue(text.out().contains("entry 0 is older than the journal"), text.out());
         assertTrue(json.out().contains("\"knownTooOld\":[0]"), json.out());
     }
 
