@@ -45,7 +45,7 @@ class SnapshotHistoryIT {
             assertTrue(away.status().journal().firstIndex() > last + 1);
             Until.holds("the history has a gap", () -> history(away).contains("not recorded from"));
             assertEquals("keyboard: de\n", run(away, "show", "datacenter.cfg", "--at=" + last));
-            assertTrue(history(away).contains("bwlimit"), history(away));
+            assertTrue(history(away).contains("vzdump.conf"), history(away));
             assertTrue(history(present).contains("keyboard de -> fr"), history(present));
             assertFalse(history(present).contains("not recorded"), history(present));
             run(away, "audit", "verify");
