@@ -101,8 +101,11 @@ class DivergenceIT {
         assertTrue(late.status().journal().firstIndex() <= index);
     }
 
-    private static long restartCount(Member member) throws IOException {
-        return Files.readAllLines(member.path(".clusterlog")).stream()
+    private static long restartCount(Member member) {
+        return member.runOnData("journal", "dump")
+                .requireSuccess()
+                .out()
+                .lines()
                 .filter(line -> line.contains("jpmxcfs-checksum"))
                 .count();
     }
