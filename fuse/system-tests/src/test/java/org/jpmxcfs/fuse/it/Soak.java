@@ -204,8 +204,8 @@ final class Soak {
     }
 
     /** Their number depends on how well they compress; {@link Resource#DISK} has their size. */
-    private boolean isSegment(Path file) {
-        return file.getParent().equals(daemon.data("journal")) && file.toString().contains(".cq4");
+    private static boolean isSegment(Path file) {
+        return file.toString().endsWith(".cq4") || file.toString().endsWith(".cq4.gz");
     }
 
     private List<Path> files() {
