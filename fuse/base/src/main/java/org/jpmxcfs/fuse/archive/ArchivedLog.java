@@ -22,7 +22,7 @@ public record ArchivedLog(OpenArchive archive, long firstIndex, long lastIndex) 
             new LogMessage(
                     LogLine.PRIORITIES.indexOf("warning"),
                     0,
-                    "",
+                    "-", // it concerns all nodes
                     "root",
                     LogLine.GAP_TAG,
                     "lines may be missing here: the history has a gap");
