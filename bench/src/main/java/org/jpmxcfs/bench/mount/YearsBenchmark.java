@@ -1,5 +1,7 @@
 package org.jpmxcfs.bench.mount;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         footer = {"", "Example:", "  bench/run years --days=30"})
 public final class YearsBenchmark implements Callable<Integer> {
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int RUNS = 7;
     private static final int EDITS_A_DAY = 20;
     private static final Duration ARCHIVED_WITHIN = Duration.ofHours(2);
@@ -187,13 +190,12 @@ public final class YearsBenchmark implements Callable<Integer> {
     private void measureAnswers() throws IOException, InterruptedException {
         String guest = Integer.toString(LongHistory.FIRST_GUEST + guests / 2);
         List<Long> edits = new ArrayList<>();
-        try (DerivedDatabase view = DerivedDatabase.toRead(data.view())) {
-            view.visit(
-                    """
-                    SELECT c.number FROM change_log c JOIN files f ON f.change = c.id
-                    JOIN paths p ON p.id = f.path JOIN authors a ON a.id = c.author
-                    WHERE p.path LIKE ? AND a.api_user LIKE 'user%' ORDER BY c.number""",
-                    row -> edits.add(row.number(1)), "%/" + guest + ".conf");
+        run("history", guest, "--json", "--objects");
+        for (String line : Files.readAllLines(output())) {
+            JsonNode change = JSON.readTree(line);
+            if (change.path("by").path("apiUser").asText().startsWith("user")) {
+                edits.add(change.path("index").asLong());
+            }
         }
         if (edits.size() < 3) {
             return; // too few days for an old and a new edit
@@ -240,6 +242,11 @@ public final class YearsBenchmark implements Callable<Integer> {
         }
     }
 
+    /** What the last command has printed. */
+    private Path output() {
+        return data.path().resolveSibling("output");
+    }
+
     /** Returns the milliseconds that a command took. */
     private double run(String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program.launcher()));
@@ -249,7 +256,7 @@ public final class YearsBenchmark implements Callable<Integer> {
         long startNanos = System.nanoTime();
         Process process =
                 new ProcessBuilder(command)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectOutput(output().toFile())
                         .redirectError(errors.toFile())
                         .start();
         if (process.waitFor() != 0) {
