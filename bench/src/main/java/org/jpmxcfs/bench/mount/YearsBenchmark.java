@@ -209,7 +209,7 @@ public final class YearsBenchmark implements Callable<Integer> {
                         "history GUEST -n 1 -p --until=N",
                         "blame GUEST --at=N",
                         "show GUEST --at=N",
-                        "undo N --dry-run --force")) {
+                        "undo N --dry-run --force --cascade")) {
             String[] ofOld = command.replace("GUEST", guest).replace("N", "" + old).split(" ", -1);
             String[] ofNew =
                     command.replace("GUEST", guest).replace("N", "" + recent).split(" ", -1);
