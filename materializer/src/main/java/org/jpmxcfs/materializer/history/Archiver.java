@@ -27,6 +27,7 @@ public final class Archiver {
     private static final String GAP_REASON = "the journal no longer had these changes";
 
     private static final int PART_ENTRIES = 4 << 10;
+    private static final int PART_BYTES = 1 << 20;
 
     /** The journal of an archive. */
     public interface Target {
@@ -40,6 +41,7 @@ public final class Archiver {
     private final Target target;
     private final Predicate<Mutation.LogMessage> isRoutine;
     private long lastIndex;
+    private long partBytes; // of the contents that were archived in the present part
 
     /**
      * Continues an archive.
@@ -61,7 +63,8 @@ public final class Archiver {
     /**
      * Archives the next entries of a journal.
      *
-     * @param shouldStop is asked after each few thousand entries
+     * @param shouldStop is asked after each few thousand entries, and each mebibyte of archived
+     *     contents
      */
     public void copy(Timeline journal, BooleanSupplier shouldStop) throws IOException {
         long last = journal.lastIndex();
@@ -70,7 +73,8 @@ public final class Archiver {
             for (int count = 1; replayer.tree().appliedIndex() < last; count++) {
                 entry = replayer.next(last);
                 apply(entry, replayer);
-                if (count % PART_ENTRIES == 0) {
+                if (count % PART_ENTRIES == 0 || partBytes >= PART_BYTES) {
+                    partBytes = 0;
                     replayer.handOver();
                     if (replayer.tree().openTransfer() == null && shouldStop.getAsBoolean()) {
                         break;
@@ -180,6 +184,9 @@ public final class Archiver {
         }
         target.append(ArchivedEntries.recordOf(target.lastRecord() + 1, entry), entry.index());
         lastIndex = entry.index();
+        if (entry.mutation() instanceof Mutation.Write write) {
+            partBytes += write.data().length;
+        }
     }
 
     private static Entry withMutation(Entry entry, Mutation mutation) {
