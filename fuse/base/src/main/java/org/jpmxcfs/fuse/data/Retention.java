@@ -89,9 +89,12 @@ public final class Retention implements AutoCloseable {
                     "retention", RECHECK_NANOS, this::maintain, (reason, cause) -> warn(reason));
     private final boolean isCopyOnWrite;
     private final UnreturnedSpace unreturned = new UnreturnedSpace();
+    private final RecentGrowth growth;
     private final AtomicInteger begunSegments = new AtomicInteger(); // since the last drop()
     private final AtomicLong spaceRequests = new AtomicLong();
     private volatile long servedRequests; // those that came before the last finished drop() began
+    private long awaitedIndex = -1; // the journal's last entry at the last request for space
+    private volatile boolean isSpaceAwaitedAgain; // by a change that the last attempt did not help
     private long closedBytes; // of the segments that had ended at the last drop()
     private long bytesMax = Long.MAX_VALUE; // see isPastLimit
     private boolean isDropPending; // until the database is written, or Raft releases entries
@@ -128,6 +131,7 @@ public final class Retention implements AutoCloseable {
         this.readersLock = ReadOnlyJournal.lockFile(data.journal());
         this.clock = clock;
         this.steadyClock = new SteadyClock(clock, nanoTime);
+        this.growth = new RecentGrowth(nanoTime);
         this.neededFrom = neededFrom;
         this.indexing = new HistoryIndexer(data.journal(), data.base());
     }
@@ -173,9 +177,12 @@ public final class Retention implements AutoCloseable {
     /** On a full disk, waits for one attempt to make space. Runs on the thread that appends. */
     private void awaitSpace() {
         if (DiskLimits.isFull(data)) {
+            isSpaceAwaitedAgain = awaitedIndex == journal.lastIndex();
+            awaitedIndex = journal.lastIndex();
             long request = spaceRequests.incrementAndGet();
             task.wake();
             Polling.await(SPACE_MADE_WITHIN, () -> servedRequests >= request || task.isStopped());
+            isSpaceAwaitedAgain = false;
         }
     }
 
@@ -218,8 +225,7 @@ public final class Retention implements AutoCloseable {
         boolean isSteady = steadyClock.isSteadyFor(history.steadyTime());
         History limits = limitsInForce(isSteady);
         long archiveBytes = archive.diskBytes();
-        DiskLimits counted =
-                isCopyOnWrite ? unreturned.addTo(disk, stat.diskBytes() + archiveBytes) : disk;
+        DiskLimits counted = countSpace(disk, stat.diskBytes() + archiveBytes);
         allBytesMax =
                 Math.min(limits.bytes(), limits.spaceBytes(stat, counted.plusFree(archiveBytes)));
         long spaceBytes = allBytesMax - archiveBytes;
@@ -236,6 +242,15 @@ public final class Retention implements AutoCloseable {
                 limits.firstIndexToKeep(stat, nowMillis, limits.bytes() - archiveBytes));
     }
 
+    /** Records the history's size. Returns the disk with the space that is yet to become free. */
+    private DiskLimits countSpace(DiskLimits disk, long historyBytes) {
+        if (!isCopyOnWrite) {
+            return disk;
+        }
+        growth.record(historyBytes);
+        return unreturned.addTo(disk, historyBytes);
+    }
+
     /** Archives some of the entries that the journal is about to delete; returns whether it did. */
     private boolean archiveBeforeDrop(Plan plan) {
         // What is too old needs no archive, but one that exists must not fall behind.
@@ -245,8 +260,17 @@ public final class Retention implements AutoCloseable {
         return needsArchive
                 && plan.wanted() > Math.max(plan.stat().firstIndex(), archive.lastIndex() + 1)
                 && !isPastLimit()
-                && plan.disk().derivedBytesMax() > 0
-                && archive.advance(this::restAndShouldStop);
+                && archiveWithinSpace();
+    }
+
+    /** Archives some entries, as long as the disk has space for them; returns whether it did. */
+    private boolean archiveWithinSpace() {
+        return hasDerivedSpace()
+                && archive.advance(() -> restAndShouldStop() || !hasDerivedSpace());
+    }
+
+    private boolean hasDerivedSpace() {
+        return DiskLimits.of(data).derivedBytesMax() > 0;
     }
 
     private boolean dropOldest() throws IOException {
@@ -398,13 +422,17 @@ public final class Retention implements AutoCloseable {
             return true;
         }
         JournalStat stat = journal.stat();
-        if (isCopyOnWrite && !mayGainSpace(stat.diskBytes() + archive.diskBytes(), disk)) {
+        long historyBytes = stat.diskBytes() + archive.diskBytes();
+        DiskLimits counted = countSpace(disk, historyBytes);
+        if (isCopyOnWrite && !mayGainSpace(historyBytes, disk)) {
             return false;
         }
         if (stat.segments().size() == 1) {
-            if (stat.diskBytes() > Math.max(ENDED_BYTES_MIN, disk.freeBytes() / 2)) {
+            boolean lacksSpaceForSegment = isSpaceAwaitedAgain && journal.isSegmentEnding();
+            if (!lacksSpaceForSegment
+                    && stat.diskBytes() > Math.max(ENDED_BYTES_MIN, disk.freeBytes() / 2)) {
                 journal.endSegment();
-            } else if (archive.state().isPresent()) {
+            } else if (archive.state().isPresent() && counted.isFull()) {
                 archive.discard();
                 noteLoss("before entry " + stat.firstIndex(), disk.freeBytes());
                 return archive.state().isEmpty();
@@ -428,10 +456,15 @@ public final class Retention implements AutoCloseable {
     /**
      * Whether giving up the history may help with copy-on-write. If nothing is free there, although
      * view and reserve are deleted, then snapshots hold deleted files, or a pool or quota is
-     * exceeded by an unknown amount.
+     * exceeded by an unknown amount. Only the history's {@linkplain RecentGrowth recent growth}
+     * counts then, which may itself have taken the last space.
      */
-    private static boolean mayGainSpace(long historyBytes, DiskLimits disk) {
-        return disk.freeBytes() >= RETURNED_BYTES_MIN && historyBytes > GAINED_BYTES_MIN;
+    private boolean mayGainSpace(long historyBytes, DiskLimits disk) {
+        long gainedBytes =
+                disk.freeBytes() >= RETURNED_BYTES_MIN
+                        ? historyBytes
+                        : Math.min(historyBytes, growth.bytes());
+        return gainedBytes > GAINED_BYTES_MIN;
     }
 
     /**
@@ -619,9 +652,7 @@ public final class Retention implements AutoCloseable {
     private boolean advanceIndex() {
         long last = materializer.tree().appliedIndex();
         try {
-            if (!indexing.isDue(last)
-                    || isSpaceAwaited()
-                    || DiskLimits.of(data).derivedBytesMax() == 0) {
+            if (!indexing.isDue(last) || isSpaceAwaited() || !hasDerivedSpace()) {
                 return false;
             }
             // A redaction deletes the index under this lock: no part of former entries may follow.
@@ -642,8 +673,7 @@ public final class Retention implements AutoCloseable {
         replayPartNanos = System.nanoTime();
         return (archive.isUrgent() || (isQuiet && archive.isDue()))
                 && !isSpaceAwaited()
-                && DiskLimits.of(data).derivedBytesMax() > 0
-                && archive.advance(this::restAndShouldStop);
+                && archiveWithinSpace();
     }
 
     /** Compresses one ended segment. Returns whether there is more to do at once. */

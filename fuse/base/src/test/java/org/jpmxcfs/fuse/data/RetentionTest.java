@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -572,40 +571,6 @@ class RetentionTest {
                     file.close();
                 }
             }
-        } finally {
-            run("umount", "-l", disk.toString());
-        }
-    }
-
-    @Test
-    @NeedsRoot
-    void shouldGiveUpTheArchiveLastOnAFullDisk() throws Exception {
-        Path disk = Files.createDirectory(dataDir.resolve("disk"));
-        Prerequisites.require(
-                run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", disk.toString()),
-                "the right to mount");
-        try (StoredNode node = StoredNode.open(disk)) {
-            node.makeDirectory("ha");
-            node.write("user.cfg", "acl:1:/:eve@pve:Administrator:");
-            for (int i = 0; i < 24; i++) {
-                node.write("ha/manager_status", Integer.toString(i % 10).repeat(500_000));
-            }
-            node.materializer.flush();
-            node.archiveAll();
-            Retention retention =
-                    retention(node, new History(Duration.ofDays(1), 1 << 30), disk, index -> index);
-
-            fill(disk.resolve("others"));
-            assertTrue(retention.drop());
-            assertTrue(node.archive.state().isPresent());
-
-            fill(disk.resolve("more"));
-            for (int i = 0; i < 3; i++) {
-                retention.drop();
-                fill(disk.resolve("still more " + i));
-            }
-            assertEquals(Optional.empty(), node.archive.state());
-            assertEquals("acl:1:/:eve@pve:Administrator:", node.read("user.cfg"));
         } finally {
             run("umount", "-l", disk.toString());
         }

@@ -96,12 +96,14 @@ public final class StoredNode implements AutoCloseable {
 
     /** A node that does not write its database while changes go on. */
     static StoredNode withoutTimedFlush(Path dataDir) throws IOException {
+        return withoutTimedFlush(dataDir, SETTINGS.history());
+    }
+
+    /** The same with the segments of other limits. */
+    static StoredNode withoutTimedFlush(Path dataDir, History history) throws IOException {
         StorageSettings settings =
                 new StorageSettings(
-                        SETTINGS.durability(),
-                        SETTINGS.history(),
-                        SETTINGS.syncWindow(),
-                        Duration.ofDays(1));
+                        SETTINGS.durability(), history, SETTINGS.syncWindow(), Duration.ofDays(1));
         return new StoredNode(dataDir, "boot-1", settings);
     }
 

@@ -1,0 +1,166 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jpmxcfs.log.NeedsRoot;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What becomes of journal and archive when their disk fills. */
+@NeedsRoot
+@Tag("slow")
+class ScarceSpaceTest {
+    private static final History LIMITS = new History(Duration.ofDays(1), 1 << 30);
+    private static final String STATUS = "ha/manager_status";
+    private static final String GRANT = "acl:1:/:eve@pve:Administrator:";
+
+    @TempDir private Path directory;
+    private final Random random = new Random(1);
+    private final AtomicLong nanoTime = new AtomicLong();
+
+    @Test
+    void shouldGiveUpTheArchiveLast() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 48);
+                StoredNode node = StoredNode.open(disk.path())) {
+            archiveGrantAmidStatus(node);
+            Retention retention = retention(node);
+
+            disk.fill();
+            assertTrue(retention.drop());
+            assertTrue(node.archive.state().isPresent());
+
+            for (int i = 0; i < 3; i++) {
+                disk.fill();
+                retention.drop();
+            }
+            assertEquals(Optional.empty(), node.archive.state());
+            assertEquals(GRANT, node.read("user.cfg"));
+        }
+    }
+
+    @Test
+    void shouldGiveUpTheArchiveIfTheJournalHasNoSpaceForANewSegment() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 96);
+                StoredNode node = StoredNode.withoutTimedFlush(disk.path(), LIMITS);
+                Retention retention = retention(node)) {
+            rewrite(node, "notes", 3);
+            node.archiveAll();
+            assertEquals(1, node.journal.stat().segments().size());
+            Files.delete(node.data().journal().resolve(".queue/reserve"));
+            disk.fill();
+            retention.guardSpace();
+
+            node.write("notes", "n".repeat(500_000));
+
+            assertEquals(Optional.empty(), node.archive.state());
+        }
+    }
+
+    @Test
+    void shouldStopArchivingLargeFilesBeforeTheDiskIsFull() throws IOException {
+        try (SmallDisk disk = SmallDisk.tmpfs(directory, 64);
+                StoredNode node = StoredNode.open(disk.path())) {
+            rewrite(node, "notes", 30);
+            disk.fillExcept(17 << 20);
+
+            retention(node).drop();
+
+            assertTrue(node.archive.lastIndex() > 0);
+            assertTrue(node.archive.diskBytes() < (8 << 20), () -> node.archive.diskBytes() + " B");
+            assertEquals("", node.archive.trouble());
+        }
+    }
+
+    @Test
+    void shouldGiveUpAJournalThatHasJustFilledBtrfs() throws IOException {
+        try (SmallDisk disk = SmallDisk.btrfs(directory);
+                StoredNode node = StoredNode.open(disk.path())) {
+            Retention retention = retention(node);
+            assertFalse(retention.drop());
+            rewrite(node, "notes", 12);
+            disk.fill();
+
+            assertTrue(retention.drop());
+
+            assertTrue(node.journal.firstIndex() > 1);
+        }
+    }
+
+    @Test
+    void shouldKeepAnOlderJournalWhileASnapshotHoldsAllSpace() throws IOException {
+        try (SmallDisk disk = SmallDisk.btrfs(directory);
+                StoredNode node = StoredNode.open(disk.path())) {
+            Retention retention = retention(node);
+            assertFalse(retention.drop());
+            rewrite(node, "notes", 12);
+            assertFalse(retention.drop());
+            nanoTime.addAndGet(Duration.ofMinutes(1).toNanos());
+            disk.snapshot();
+            disk.fill();
+
+            assertFalse(retention.drop());
+
+            assertEquals(1, node.journal.firstIndex());
+        }
+    }
+
+    @Test
+    void shouldKeepTheArchiveUntilTheSpaceOfTheJournalHasReturned() throws IOException {
+        try (SmallDisk disk = SmallDisk.btrfs(directory);
+                StoredNode node = StoredNode.open(disk.path())) {
+            rewrite(node, "notes", 8);
+            archiveGrantAmidStatus(node);
+            Retention retention = retention(node);
+            disk.snapshot(); // which delays the return for as long as the test takes
+            disk.fillExcept(6 << 20);
+
+            assertTrue(retention.drop());
+            assertEquals(1, node.journal.stat().segments().size());
+            assertFalse(retention.drop());
+
+            assertTrue(node.archive.state().isPresent());
+        }
+    }
+
+    private void archiveGrantAmidStatus(StoredNode node) throws IOException {
+        node.makeDirectory("ha");
+        node.write("user.cfg", GRANT);
+        rewrite(node, STATUS, 12);
+        node.archiveAll();
+    }
+
+    /** Saves contents of half a mebibyte that hardly compress. */
+    private void rewrite(StoredNode node, String path, int mebibytes) throws IOException {
+        byte[] noise = new byte[384 << 10];
+        for (int i = 0; i < 2 * mebibytes; i++) {
+            random.nextBytes(noise);
+            node.write(path, Base64.getEncoder().encodeToString(noise));
+        }
+        node.journal.sync(node.lastIndex());
+        node.materializer.flush();
+    }
+
+    private Retention retention(StoredNode node) {
+        return new Retention(
+                LIMITS.on(node.data()),
+                node.journal,
+                node.materializer,
+                node.archive,
+                node.data(),
+                InstantSource.system(),
+                nanoTime::get,
+                index -> index);
+    }
+}

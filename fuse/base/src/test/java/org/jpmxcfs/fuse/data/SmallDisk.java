@@ -1,0 +1,67 @@
+package org.jpmxcfs.fuse.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jpmxcfs.log.Prerequisites;
+import org.jpmxcfs.log.util.DiskSpace;
+
+/** A mounted file system that a test can fill. */
+record SmallDisk(Path path) implements AutoCloseable {
+    static SmallDisk tmpfs(Path parent, int mebibytes) throws IOException {
+        return mount(
+                parent,
+                "mount -t tmpfs -o size=" + mebibytes + "m tmpfs disk",
+                "the right to mount");
+    }
+
+    /** About 80 MiB of it are for data. */
+    static SmallDisk btrfs(Path parent) throws IOException {
+        return mount(
+                parent,
+                "truncate -s 160M image && mkfs.btrfs -q image && mount -o loop image disk",
+                "mkfs.btrfs, a kernel with btrfs, and loop devices");
+    }
+
+    private static SmallDisk mount(Path parent, String script, String needs) throws IOException {
+        SmallDisk disk = new SmallDisk(Files.createDirectory(parent.resolve("disk")));
+        Prerequisites.require(disk.run(script) == 0, needs);
+        return disk;
+    }
+
+    /** Takes all free space, as another program would, also the space that a sync frees. */
+    void fill() throws IOException {
+        String script = "for round in 1 2 3; do cat /dev/zero >>disk/ballast; sync -f disk; done";
+        assertEquals(0, run(script));
+    }
+
+    /** Takes the free space except for some bytes. */
+    void fillExcept(long bytes) throws IOException {
+        assertEquals(0, run("sync -f disk"));
+        long taken = DiskSpace.freeBytes(path) - bytes;
+        assertEquals(0, run("head -c " + taken + " /dev/zero >>disk/ballast && sync -f disk"));
+    }
+
+    /** Keeps the present blocks of all files from being freed. btrfs only. */
+    void snapshot() throws IOException {
+        assertEquals(0, run("btrfs subvolume snapshot -r disk disk/snapshot"));
+    }
+
+    private int run(String script) throws IOException {
+        return new ProcessBuilder("sh", "-c", script)
+                .directory(path.getParent().toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .onExit()
+                .join()
+                .exitValue();
+    }
+
+    @Override
+    public void close() throws IOException {
+        assertEquals(0, run("umount --lazy disk"));
+    }
+}
