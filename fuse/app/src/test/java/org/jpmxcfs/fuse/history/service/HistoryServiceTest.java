@@ -179,9 +179,10 @@ class HistoryServiceTest {
     }
 
     private void assertRebuilt() throws IOException {
+        // First another round, because the view's thread answers before it reports its trouble.
+        assertEquals(LINES, lines(resident));
         assertTrue(
                 troubles.stream().anyMatch(text -> text.startsWith("it is ")), troubles::toString);
-        assertEquals(LINES, lines(resident));
         assertEquals("", resident.viewTrouble());
     }
 
