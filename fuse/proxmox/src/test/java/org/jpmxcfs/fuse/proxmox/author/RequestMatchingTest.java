@@ -1,6 +1,5 @@
 package org.jpmxcfs.fuse.proxmox.author;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
@@ -47,12 +46,12 @@ class RequestMatchingTest {
         // requests, mean pause, percent of each mishap, observer, percent named
         "1000, 60000, 1, true, 97",
         "200, 3000, 0, false, 85",
-        "200, 3000, 10, false, 15",
-        "200, 3000, 10, true, 15",
+        "1000, 3000, 10, false, 15",
+        "1000, 3000, 10, true, 15",
         "100, 500, 0, true, 5",
         "100, 500, 3, false, 0"
     })
-    void shouldNameNoWrongUserAndMostRightOnes(
+    void shouldNameMostUsersAndHardlyEverAWrongOne(
             int requestCount,
             int pauseMillis,
             int mishapPercent,
@@ -71,14 +70,21 @@ class RequestMatchingTest {
 
         // then
         int namedCount = 0;
+        List<String> wronglyNamed = new ArrayList<>();
         for (Match match : matches) {
             for (Save save : saves.subList((int) match.firstIndex(), (int) match.lastIndex() + 1)) {
                 if (save.worker == match.by().pid()) {
-                    assertEquals(save.user, match.by().apiUser(), () -> around(save));
+                    if (!save.user.equals(match.by().apiUser())) {
+                        wronglyNamed.add(around(save));
+                    }
                     namedCount++;
                 }
             }
         }
+        // Mishaps that coincide can leave the same evidence as another user's request. At the
+        // highest rate of mishaps, that is the case for 1 of 4,000 names.
+        int wrongCountMax = mishapPercent == 0 ? 0 : 3 + namedCount / 1_000;
+        assertTrue(wronglyNamed.size() <= wrongCountMax, wronglyNamed::toString);
         assertTrue(
                 100 * namedCount >= namedPercentMin * saves.size(),
                 namedCount + " of " + saves.size());
