@@ -63,7 +63,6 @@ public final class AlertMail implements AutoCloseable {
                     (reason, cause) -> LOG.warn("{}{}", FAILING, reason));
     private volatile boolean isPending = true;
     private volatile String obstacle = ""; // why changes wait
-    private int skippedCount = SentPosition.SKIPPED_LOOKS_MAX;
 
     /** Continues after the last change that was examined. Close it before the history. */
     public AlertMail(
@@ -102,10 +101,9 @@ public final class AlertMail implements AutoCloseable {
     private long look() throws IOException {
         sendmail.requireInstalled();
         isPending = position.isBehind(source.hasLastingChangeAfter());
-        if (!isPending && obstacle.isEmpty() && skippedCount++ < SentPosition.SKIPPED_LOOKS_MAX) {
+        if (!position.isLookDue(isPending || !obstacle.isEmpty())) {
             return LOOK_NANOS;
         }
-        skippedCount = 0;
         long lastIndex = source.appliedIndex().getAsLong();
         // The clock may have been set back since the last mail.
         if (Math.abs(clock.millis() - position.mailedMillis()) < BETWEEN_MAILS.toMillis()) {

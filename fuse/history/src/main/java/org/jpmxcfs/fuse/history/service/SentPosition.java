@@ -29,11 +29,12 @@ public final class SentPosition {
      * How many looks in a row a subscriber may skip while it is not {@linkplain #isBehind behind}.
      * The position must also pass locks and HA's status, before retention deletes their entries.
      */
-    public static final int SKIPPED_LOOKS_MAX = 60;
+    private static final int SKIPPED_LOOKS_MAX = 60;
 
     private final Path file;
     private volatile ReportPosition sent;
     private Optional<ReportPosition> stored; // differs from sent only after a failed write
+    private int skippedCount = SKIPPED_LOOKS_MAX;
 
     /** Begins after {@code startIndex} if nothing was sent yet, and with all of another journal. */
     public SentPosition(DataDirectory data, Path file, long startIndex) throws IOException {
@@ -69,6 +70,13 @@ public final class SentPosition {
     /** Whether a change is held, or more than locks and the status of HA services has followed. */
     public boolean isBehind(LongPredicate hasLastingChangeAfter) {
         return !sent.held().isEmpty() || hasLastingChangeAfter.test(sent.index());
+    }
+
+    /** Whether the subscriber must read the history now. If not, the look counts as skipped. */
+    public boolean isLookDue(boolean hasWork) {
+        boolean isDue = hasWork || skippedCount >= SKIPPED_LOOKS_MAX;
+        skippedCount = isDue ? 0 : skippedCount + 1;
+        return isDue;
     }
 
     /** Advances also if the file cannot be written, so that a full disk repeats no report. */

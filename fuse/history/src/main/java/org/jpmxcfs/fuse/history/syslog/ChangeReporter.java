@@ -122,13 +122,10 @@ public final class ChangeReporter implements AutoCloseable {
 
     /** Reports changes until this is closed. */
     private long follow() throws IOException {
-        int skippedCount = SentPosition.SKIPPED_LOOKS_MAX;
+
         while (!task.isStopped()) {
             long messageCount = sendActions();
-            if (skippedCount < SentPosition.SKIPPED_LOOKS_MAX && hasNothingToSend()) {
-                skippedCount++;
-            } else {
-                skippedCount = 0;
+            if (position.isLookDue(!hasNothingToSend())) {
                 messageCount += sendChanges(false);
             }
             task.recovered();
@@ -194,7 +191,7 @@ public final class ChangeReporter implements AutoCloseable {
         List<Subscription.Delivery> own =
                 batch.deliveries().stream().filter(one -> isOwn(one.change().head())).toList();
         if (!own.isEmpty()) {
-            ChangeMessage messages = new ChangeMessage(format, reader.view().coverage().gaps());
+            ChangeMessage messages = new ChangeMessage(format, reader.gaps());
             reports.addAll(reader.readSteps(steps -> reportsOf(own, messages, steps)));
         }
         reports.add(SyslogReport.of(List.of(), batch.next()));
