@@ -40,6 +40,11 @@ public record LogLine(
                 message.text());
     }
 
+    /** A message that stands for missing lines of a node. It is of no process. */
+    public static LogMessage gap(String node, String text) {
+        return new LogMessage(PRIORITIES.indexOf("warning"), 0, node, "root", GAP_TAG, text);
+    }
+
     public LogMessage message() {
         return new LogMessage(priority, pid, node, user, tag, text);
     }

@@ -18,14 +18,9 @@ import org.jpmxcfs.materializer.views.LogLine;
  * becomes a line with {@link LogLine#GAP_TAG}. One thread.
  */
 public record ArchivedLog(OpenArchive archive, long firstIndex, long lastIndex) {
+    /** It concerns all nodes. */
     private static final LogMessage GAP =
-            new LogMessage(
-                    LogLine.PRIORITIES.indexOf("warning"),
-                    0,
-                    "-", // it concerns all nodes
-                    "root",
-                    LogLine.GAP_TAG,
-                    "lines may be missing here: the history has a gap");
+            LogLine.gap("-", "lines may be missing here: the history has a gap");
 
     /** The records to read for the lines since a time, split by their segments, oldest first. */
     public List<EntryRange> segmentsSince(long timeMillis) throws JournalException {

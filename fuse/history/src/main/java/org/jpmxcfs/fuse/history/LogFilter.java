@@ -64,7 +64,7 @@ public record LogFilter(
     /** Selects the lines of a program, or of a user with all tokens. A login is its user's. */
     public static Predicate<LogLine> by(String name) {
         return line -> {
-            String user = actionOf(line).map(LoggedAction::user).orElse(line.user());
+            String user = LoggedAction.of(line).map(LoggedAction::user).orElse(line.user());
             return AuthorText.isUserNamed(Names.toText(user), name)
                     || Names.toText(line.tag()).equals(name);
         };
@@ -72,10 +72,7 @@ public record LogFilter(
 
     /** Selects the tasks and requests of all guests that have had an id. */
     public static Predicate<LogLine> ofGuestId(long id) {
-        return line -> actionOf(line).filter(action -> action.guests().contains(id)).isPresent();
-    }
-
-    private static Optional<LoggedAction> actionOf(LogLine line) {
-        return LoggedAction.parse(line.user(), line.text());
+        return line ->
+                LoggedAction.of(line).filter(action -> action.guests().contains(id)).isPresent();
     }
 }

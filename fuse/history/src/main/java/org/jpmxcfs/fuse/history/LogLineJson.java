@@ -38,8 +38,7 @@ public final class LogLineJson {
                         .put("node", Names.toText(line.node()))
                         .put("user", Names.toText(line.user()))
                         .put("msg", Names.toText(line.text()));
-        LoggedAction.parse(line.user(), line.text())
-                .ifPresent(action -> put(json.putObject("action"), action));
+        LoggedAction.of(line).ifPresent(action -> put(json.putObject("action"), action));
         return json;
     }
 

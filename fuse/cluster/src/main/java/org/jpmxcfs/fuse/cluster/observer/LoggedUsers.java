@@ -72,7 +72,7 @@ final class LoggedUsers {
                     && age >= 0
                     && age <= EDIT_SECONDS_MAX
                     && line.timeSeconds() >= sinceSeconds) {
-                if (actionOf(line) instanceof LoggedAction.GuestRequest request
+                if (LoggedAction.of(line).orElse(null) instanceof LoggedAction.GuestRequest request
                         && request.isEdit()
                         && Long.toString(request.guest()).equals(guest)) {
                     found.add(by(pid, line, line.user(), line.text()));
@@ -124,16 +124,12 @@ final class LoggedUsers {
     private List<Task> tasks(Predicate<LoggedAction.Task> isWanted) {
         List<Task> tasks = new ArrayList<>();
         for (LogLine line : lines) {
-            if (actionOf(line) instanceof LoggedAction.Task task && isWanted.test(task)) {
+            if (LoggedAction.of(line).orElse(null) instanceof LoggedAction.Task task
+                    && isWanted.test(task)) {
                 tasks.add(new Task(line, task.upid()));
             }
         }
         return tasks;
-    }
-
-    /** Null if the line reports no action. */
-    private static LoggedAction actionOf(LogLine line) {
-        return LoggedAction.parse(line.user(), line.text()).orElse(null);
     }
 
     private static Author by(int pid, LogLine said, String user, String request) {

@@ -33,7 +33,6 @@ public final class LogRecorder {
     /** More than a ring holds. A restarted daemon gets recorded lines back from other nodes. */
     private static final int KNOWN_MAX = 4096;
 
-    private static final int PRIORITY_WARNING = 4;
     private static final String POSSIBLE_GAP =
             "lines may be missing here: the cluster log in memory no longer reaches back to the"
                     + " last recorded line";
@@ -157,10 +156,7 @@ public final class LogRecorder {
     }
 
     private boolean appendGap(LogLine next, String text) throws IOException {
-        int pid = (int) ProcessHandle.current().pid();
-        return sink.append(
-                next.timeSeconds(),
-                new LogMessage(PRIORITY_WARNING, pid, next.node(), "root", LogLine.GAP_TAG, text));
+        return sink.append(next.timeSeconds(), LogLine.gap(next.node(), text));
     }
 
     private List<Fresh> freshLinesOf(List<LogLine> ring) {

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jpmxcfs.fuse.author.Upid;
 import org.jpmxcfs.log.model.RemovedText;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * What a line of Proxmox's cluster log reports: a task, a login, or a request about a guest.
@@ -34,6 +35,11 @@ public sealed interface LoggedAction {
         return Task.parse(text)
                 .or(() -> Login.parse(text))
                 .or(() -> GuestRequest.parse(lineUser, text));
+    }
+
+    /** Parses a stored line. */
+    static Optional<LoggedAction> of(LogLine line) {
+        return parse(line.user(), line.text());
     }
 
     /** The state in which a line reports a task. */
