@@ -20,7 +20,7 @@ public record Upid(
     private static final Pattern FORM =
             Pattern.compile(
                     "UPID:([^:\\s]+):([0-7][0-9A-F]{7}):([0-9A-F]{1,9}):[0-9A-F]+"
-                            + ":([^:\\s]+):([^:\\s]*):([^:\\s]+):");
+                            + ":([^:\\s/]+):([^:\\s/]*):([^:\\s/]+):");
 
     /** The identifier with which a text begins; empty if there is none. */
     public static Optional<Upid> atStartOf(String text) {

@@ -83,6 +83,7 @@ class LoggedActionTest {
                 List.of(
                         "",
                         "starting cluster log",
+                        "starting task UPID:node2:00001F40:0012D687:6B35A001:qmstop:a/b:bob@pve:",
                         "starting task UPID:node2:00001F40:<****>",
                         "starting task " + STOP.replace("00001F40", "FFFFFFFF"),
                         "update VM 99999999999999999999: -cores 4")) {
