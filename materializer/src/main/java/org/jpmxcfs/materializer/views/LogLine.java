@@ -26,6 +26,9 @@ public record LogLine(
     /** The tag of a line that stands for lines which this node could not record. */
     public static final String GAP_TAG = "jpmxcfs-gap";
 
+    /** The tag of the lines that pmxcfs and jpmxcfs log about themselves. */
+    public static final String DAEMON_TAG = "cluster";
+
     /** The line of an entry. */
     public static LogLine of(long uid, Entry entry, LogMessage message) {
         return new LogLine(

@@ -1,5 +1,6 @@
 package org.jpmxcfs.transport.ipc;
 
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -28,11 +29,33 @@ public final class LogOutbox implements AutoCloseable {
     private static final long CLOSE_MILLIS = 3_000;
 
     private final Sequencer sequencer;
+    private final Optional<LogLosses> losses;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final ExecutorService writer = DaemonThreads.pool("cluster-log", 1, CAPACITY);
+    private long lastNumber; // of the messages that were queued; guarded by this
 
+    /** An outbox that reports a lost message only in the daemon's log. */
     public LogOutbox(Sequencer sequencer) {
+        this(sequencer, Optional.empty());
+    }
+
+    /** An outbox that writes a gap in the place of lost messages. */
+    public LogOutbox(Sequencer sequencer, LogLosses losses) {
+        this(sequencer, Optional.of(losses));
+    }
+
+    private LogOutbox(Sequencer sequencer, Optional<LogLosses> losses) {
         this.sequencer = sequencer;
+        this.losses = losses;
+    }
+
+    /** Writes the gap for what the last process has lost, without waiting for a next message. */
+    public void start() {
+        try {
+            writer.execute(this::writeDueGap);
+        } catch (RejectedExecutionException fullOrClosed) {
+            // The gap precedes the first of the messages.
+        }
     }
 
     /**
@@ -44,19 +67,29 @@ public final class LogOutbox implements AutoCloseable {
      * @return false if the outbox is full or closed; the message is then dropped
      */
     public boolean offer(LogMessage message, Author by, long waitMillisMax) {
+        long number;
+        Future<?> written;
+        synchronized (this) {
+            number = lastNumber + 1;
+            try {
+                written = writer.submit(() -> write(number, message, by));
+            } catch (RejectedExecutionException fullOrClosed) {
+                losses.ifPresent(known -> known.dropped(number - 1, message));
+                return false;
+            }
+            lastNumber = number;
+        }
         try {
-            Future<?> written = writer.submit(() -> submitUntilQuorate(message, by));
             // Without quorum the wait would be in vain, and every request would pay for it.
             if (waitMillisMax > 0 && sequencer.isQuorate()) {
                 written.get(waitMillisMax, TimeUnit.MILLISECONDS);
             }
-        } catch (RejectedExecutionException fullOrClosed) {
-            return false;
         } catch (TimeoutException | ExecutionException notNow) {
             // It is written later, or the failure was logged.
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
         }
+        losses.ifPresent(known -> known.answered(number, message));
         return true;
     }
 
@@ -65,12 +98,31 @@ public final class LogOutbox implements AutoCloseable {
     public void close() {
         closing.countDown();
         DaemonThreads.drain(writer, CLOSE_MILLIS);
+        losses.ifPresent(LogLosses::close);
     }
 
-    private Void submitUntilQuorate(LogMessage message, Author by) throws InterruptedException {
+    private void write(long number, LogMessage message, Author by) {
+        writeDueGap();
+        boolean isWritten = submitUntilQuorate(message, by);
+        synchronized (this) { // a drop behind this message is noted first
+            losses.ifPresent(known -> known.ended(number, message, isWritten));
+        }
+        writeDueGap();
+    }
+
+    private void writeDueGap() {
+        Optional<LogMessage> gap = losses.flatMap(LogLosses::dueGap);
+        // After the close, the next process writes it.
+        if (gap.isPresent()
+                && closing.getCount() > 0
+                && submitUntilQuorate(gap.get(), Author.UNKNOWN)) {
+            losses.orElseThrow().gapWritten();
+        }
+    }
+
+    private boolean submitUntilQuorate(LogMessage message, Author by) {
         Outcome outcome = submit(message, by);
-        while (outcome.refusal() == Refusal.NO_QUORUM
-                && !closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+        while (outcome.refusal() == Refusal.NO_QUORUM && awaitRetry()) {
             outcome = submit(message, by);
         }
         if (!outcome.isDone()) {
@@ -80,7 +132,17 @@ public final class LogOutbox implements AutoCloseable {
                     message.tag(),
                     message.text());
         }
-        return null;
+        return outcome.isDone();
+    }
+
+    /** Returns false if the outbox closes first. */
+    private boolean awaitRetry() {
+        try {
+            return !closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private Outcome submit(LogMessage message, Author by) {

@@ -144,6 +144,11 @@ public record DataDirectory(Path path) {
         return path.resolve("alert-position");
     }
 
+    /** Exists while a stop would lose lines of the cluster log. */
+    public Path unsentLogNote() {
+        return path.resolve(".log-unsent");
+    }
+
     /** What the daily mail of an observer has reported. */
     public Path dailyMail() {
         return path.resolve("daily-mail");

@@ -49,10 +49,12 @@ import org.jpmxcfs.log.util.DaemonThreads;
 import org.jpmxcfs.log.util.RefusedException;
 import org.jpmxcfs.log.util.UserException;
 import org.jpmxcfs.materializer.tree.Tree;
+import org.jpmxcfs.materializer.views.Bookkeeping;
 import org.jpmxcfs.materializer.views.LogLine;
 import org.jpmxcfs.transport.Sequencer;
 import org.jpmxcfs.transport.broadcast.NodeAddress;
 import org.jpmxcfs.transport.broadcast.StatusEntries;
+import org.jpmxcfs.transport.ipc.LogLosses;
 import org.jpmxcfs.transport.ipc.LogOutbox;
 import org.jpmxcfs.transport.ipc.LogText;
 import org.jpmxcfs.transport.raft.node.RollbackDetector;
@@ -113,7 +115,18 @@ final class NodeEngine extends NodePart
                                         storage.materializer()))
                         : Optional.empty();
         metrics.ifPresent(counted -> sequencer.onSubmit(counted::count));
-        outbox = started(new LogOutbox(sequencer));
+        outbox = started(new LogOutbox(sequencer, logLosses()));
+    }
+
+    /** The daemon's own lines do not count: each start without quorum has one that waits. */
+    private LogLosses logLosses() {
+        String text = "lines may be missing here: %s could not pass them on; see its syslog";
+        return new LogLosses(
+                config.data().unsentLogNote(),
+                LogLine.gap(nodeName(), text.formatted(nodeName())),
+                line ->
+                        !line.tag().equals(LogLine.DAEMON_TAG)
+                                && !Bookkeeping.includes(line.tag(), line.text()));
     }
 
     private String nodeName() {
@@ -146,6 +159,7 @@ final class NodeEngine extends NodePart
         if (sequencer.submit(message, Processes.self()).refusal() == Refusal.NO_QUORUM) {
             offer(message);
         }
+        outbox.start();
         clusterId.attempt();
     }
 
@@ -365,7 +379,8 @@ final class NodeEngine extends NodePart
         int pid = (int) ProcessHandle.current().pid();
         String text = Names.ofText(line);
         String whole = text.substring(0, Math.min(text.length(), Limits.LOG_TEXT_BYTES_MAX));
-        return new Mutation.LogMessage(priority, pid, nodeName(), "root", "cluster", whole);
+        return new Mutation.LogMessage(
+                priority, pid, nodeName(), "root", LogLine.DAEMON_TAG, whole);
     }
 
     // --- engines --------------------------------------------------------------------------------

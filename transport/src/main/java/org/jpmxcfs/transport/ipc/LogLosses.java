@@ -1,0 +1,113 @@
+package org.jpmxcfs.transport.ipc;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
+import org.jpmxcfs.log.DurableFiles;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.util.DaemonThreads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows whether a {@link LogOutbox} has lost lines, also by a restart. Any thread may call.
+ *
+ * <p>An empty file exists while lines wait whose clients have been answered, and until the gap for
+ * a loss is written. A separate thread keeps the file, because no client may wait for the disk.
+ */
+public final class LogLosses {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
+    private static final long CLOSE_MILLIS = 1_000;
+
+    private final Path file;
+    private final LogMessage gap;
+    private final Predicate<LogMessage> needsGap;
+    private final ExecutorService keeper = DaemonThreads.pool("cluster-log-note", 1, 1);
+    private long waitingNumber; // of the last message whose client was answered before its end
+    private long endedNumber; // of the last message that was written or lost
+    private long droppedAfter; // the number before the last message that found no room; or 0
+    private boolean isGapDue;
+    private volatile boolean isFileWanted;
+
+    /**
+     * Begins with a loss if the last process has left the file.
+     *
+     * @param gap the line that stands for lost ones
+     * @param needsGap whether the loss of a message counts
+     */
+    public LogLosses(Path file, LogMessage gap, Predicate<LogMessage> needsGap) {
+        this.file = file;
+        this.gap = gap;
+        this.needsGap = needsGap;
+        isGapDue = Files.exists(file);
+        isFileWanted = isGapDue;
+    }
+
+    /** The client of a message no longer waits for it. The outbox numbers its messages from 1. */
+    synchronized void answered(long number, LogMessage message) {
+        if (needsGap.test(message)) {
+            waitingNumber = Math.max(waitingNumber, number);
+            updateFile();
+        }
+    }
+
+    /** A message has found no room behind the one with this number. */
+    synchronized void dropped(long lastNumber, LogMessage message) {
+        if (needsGap.test(message)) {
+            droppedAfter = lastNumber;
+            answered(lastNumber, message);
+        }
+    }
+
+    /** A message has left the outbox. They do so in the order of their numbers. */
+    synchronized void ended(long number, LogMessage message, boolean isWritten) {
+        endedNumber = number;
+        isGapDue |= number == droppedAfter || (!isWritten && needsGap.test(message));
+        updateFile();
+    }
+
+    /** The line to write before the next message, if any. */
+    synchronized Optional<LogMessage> dueGap() {
+        return isGapDue ? Optional.of(gap) : Optional.empty();
+    }
+
+    synchronized void gapWritten() {
+        isGapDue = false;
+        updateFile();
+    }
+
+    private void updateFile() {
+        boolean isWanted = isGapDue || waitingNumber > endedNumber;
+        if (isWanted != isFileWanted) {
+            isFileWanted = isWanted;
+            try {
+                keeper.execute(this::store);
+            } catch (RejectedExecutionException pendingOrClosed) {
+                // A pending run stores the newest state.
+            }
+        }
+    }
+
+    private void store() {
+        try {
+            if (isFileWanted) {
+                DurableFiles.replace(file, new byte[0]);
+            } else {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} cannot be updated, so a restart may misjudge a gap in the cluster log",
+                    file,
+                    e);
+        }
+    }
+
+    void close() {
+        DaemonThreads.drain(keeper, CLOSE_MILLIS);
+    }
+}
