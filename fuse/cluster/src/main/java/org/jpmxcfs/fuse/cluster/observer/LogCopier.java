@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
+import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.log.util.BackgroundTask;
 import org.jpmxcfs.log.util.FailureText;
 import org.jpmxcfs.materializer.views.LogLine;
@@ -30,6 +31,7 @@ final class LogCopier implements AutoCloseable {
     private final PeerLog log;
     private final Ring ring;
     private final LogRecorder recorder;
+    private final UnsharedLines unshared;
     private final LongSupplier nanoClock;
     private final BackgroundTask task =
             new BackgroundTask(
@@ -47,10 +49,16 @@ final class LogCopier implements AutoCloseable {
         byte[] dump() throws IOException;
     }
 
-    LogCopier(PeerLog log, Ring ring, LogRecorder recorder, LongSupplier nanoClock) {
+    LogCopier(
+            PeerLog log,
+            Ring ring,
+            LogRecorder recorder,
+            UnsharedLines unshared,
+            LongSupplier nanoClock) {
         this.log = log;
         this.ring = ring;
         this.recorder = recorder;
+        this.unshared = unshared;
         this.nanoClock = nanoClock;
         this.ringReadNanos = nanoClock.getAsLong();
     }
@@ -65,8 +73,9 @@ final class LogCopier implements AutoCloseable {
         boolean isDue = nanoClock.getAsLong() - ringReadNanos >= RING_NANOS;
         boolean isPartial = newest.size() >= PeerLog.SHOWN_MAX;
         boolean isBurst = isPartial && !recorder.isContinuedBy(newest);
-        boolean isRecorded =
-                recorder.record(isBurst || (isPartial && isDue) ? readRing(newest) : newest);
+        List<LogLine> lines = isBurst || (isPartial && isDue) ? readRing(newest) : newest;
+        boolean isRecorded = recorder.record(lines);
+        unshared.check(lines);
         return isBurst && isRecorded ? BURST_POLL_NANOS : POLL_NANOS;
     }
 

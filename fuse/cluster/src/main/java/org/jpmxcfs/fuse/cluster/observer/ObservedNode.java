@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
 import org.jpmxcfs.fuse.cluster.ordering.Ordering;
+import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
@@ -156,7 +157,12 @@ public final class ObservedNode implements Ordering, Sequencer {
                         "no observer was running");
         LogRecorder recorder =
                 new LogRecorder(data, materializer.tree().clusterLog(), node -> true, this::append);
-        this.logCopier = new LogCopier(log, this::dumpLog, recorder, nanoClock);
+        UnsharedLines unshared =
+                new UnsharedLines(
+                        Names.ofText(nodeName),
+                        () -> materializer.tree().clusterLog(),
+                        this::sendToPmxcfs);
+        this.logCopier = new LogCopier(log, this::dumpLog, recorder, unshared, nanoClock);
     }
 
     // --- following pmxcfs -----------------------------------------------------------------------

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.observer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
+import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +36,8 @@ class LogCopierTest {
                         new ClusterLog(),
                         node -> true,
                         (seconds, line) -> recorded.add(line.text()));
-        copier = new LogCopier(new PeerLog(mount), this::dumpAll, recorder, () -> nanos);
+        UnsharedLines unshared = new UnsharedLines("node1", ClusterLog::new, line -> fail());
+        copier = new LogCopier(new PeerLog(mount), this::dumpAll, recorder, unshared, () -> nanos);
         logAndCopy(60);
     }
 

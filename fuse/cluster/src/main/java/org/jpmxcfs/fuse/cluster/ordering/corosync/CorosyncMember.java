@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
 import org.jpmxcfs.fuse.cluster.ordering.LogRecorder;
+import org.jpmxcfs.fuse.cluster.ordering.UnsharedLines;
 import org.jpmxcfs.fuse.cluster.ordering.authors.AuthorExchange;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ClaimLedger;
 import org.jpmxcfs.fuse.cluster.ordering.authors.ReportStore;
@@ -27,6 +28,7 @@ import org.jpmxcfs.fuse.status.CorosyncStatus;
 import org.jpmxcfs.fuse.status.MemberList;
 import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.chronicle.ChronicleJournal;
+import org.jpmxcfs.log.model.Author;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.model.Refusal;
 import org.jpmxcfs.log.util.BackgroundTask;
@@ -67,6 +69,7 @@ public final class CorosyncMember extends ClusterOrdering {
     private final OwnEngineWatch ownEngine;
     private final AuthorExchange authors;
     private final LogRecorder logRecorder;
+    private final UnsharedLines unshared;
     private final BackgroundTask logCopy =
             new BackgroundTask(
                     "log-copy",
@@ -118,6 +121,11 @@ public final class CorosyncMember extends ClusterOrdering {
                         materializer.tree().clusterLog(),
                         Predicate.not(Names.ofText(nodeName)::equals),
                         engine.files::copyLine);
+        this.unshared =
+                new UnsharedLines(
+                        Names.ofText(nodeName),
+                        () -> materializer.tree().clusterLog(),
+                        line -> engine.submit(line, Author.UNKNOWN));
         this.ownEngine = new OwnEngineWatch(engine, watch, state::isEngineChanging);
         this.hostConfig = hostConfig;
         this.configuration =
@@ -160,6 +168,7 @@ public final class CorosyncMember extends ClusterOrdering {
         if (!ring.equals(copiedRing)) {
             List<LogLine> oldestFirst = new ArrayList<>(ring);
             Collections.reverse(oldestFirst);
+            unshared.check(oldestFirst);
             if (logRecorder.record(oldestFirst)) {
                 copiedRing = ring;
             }
