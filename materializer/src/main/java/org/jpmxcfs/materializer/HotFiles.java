@@ -13,6 +13,7 @@ import org.jpmxcfs.materializer.history.AtomicWrites;
 import org.jpmxcfs.materializer.history.BackgroundPaths;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.views.Bookkeeping;
+import org.jpmxcfs.materializer.views.LogLine;
 
 /**
  * Distinguishes frequently rewritten files, such as the status of a service, from occasional edits.
@@ -25,7 +26,7 @@ import org.jpmxcfs.materializer.views.Bookkeeping;
  *
  * <p>Locks and the status of HA services are <em>ephemeral</em>: their last half minute is of no
  * use after a crash, so they may wait longer than other rewrites. Neither they nor the lines of the
- * cluster log count as <em>lasting</em> changes.
+ * cluster log, except for gaps, count as <em>lasting</em> changes.
  */
 public final class HotFiles implements SyncRule {
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -76,6 +77,7 @@ public final class HotFiles implements SyncRule {
                 changed(tree, rename.from());
                 changed(tree, rename.to());
             } else if (entry.mutation() instanceof Mutation.LogMessage line
+                    && !line.tag().equals(LogLine.GAP_TAG) // it causes an alert
                     && !Bookkeeping.includes(line.tag(), line.text())) {
                 urgentIndex = appliedIndex; // synced at once, but no work for the history
             } else {

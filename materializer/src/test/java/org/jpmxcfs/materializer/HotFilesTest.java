@@ -12,6 +12,7 @@ import org.jpmxcfs.log.SyncRule;
 import org.jpmxcfs.log.SyncRule.SyncDelay;
 import org.jpmxcfs.log.model.Location;
 import org.jpmxcfs.log.model.Mutation;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +162,16 @@ class HotFilesTest {
         assertFalse(bench.materializer.hasLastingChangeAfter(before));
 
         bench.apply(new Mutation.LogMessage(6, 1, "node", "bob", "pveproxy", "(entries 1 to 2)"));
+        assertTrue(bench.materializer.hasLastingChangeAfter(before));
+    }
+
+    @Test
+    void shouldCountAGapOfTheLogAsLasting() {
+        run("0 a ?");
+        long before = lastIndex();
+
+        bench.apply(LogLine.gap("node", "missing here"));
+
         assertTrue(bench.materializer.hasLastingChangeAfter(before));
     }
 

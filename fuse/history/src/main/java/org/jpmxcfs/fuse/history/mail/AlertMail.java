@@ -14,7 +14,15 @@ import org.jpmxcfs.fuse.history.service.SentPosition;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.service.Subscription.Position;
 import org.jpmxcfs.fuse.status.NodeStatus;
+import org.jpmxcfs.log.EntrySource;
+import org.jpmxcfs.log.JournalException;
+import org.jpmxcfs.log.JournalReader;
+import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
+import org.jpmxcfs.log.model.Entry;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.BackgroundTask;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,6 +135,7 @@ public final class AlertMail implements AutoCloseable {
             from = reached;
             reached = examine(from, lastIndex, text);
         } while (!reached.equals(from) && !task.isStopped());
+        addLogGaps(position.get().index(), reached.index(), text);
         if (text.isEmpty()) {
             position.advance(reached);
             return;
@@ -134,6 +143,31 @@ public final class AlertMail implements AutoCloseable {
         sendmail.send(text.subject(), text.lines());
         LOG.info("an alert is sent: {}", text.subject());
         position.advance(reached, clock.millis());
+    }
+
+    /** The view has no lines of the cluster log, so its gaps are read from the journal. */
+    private void addLogGaps(long afterIndex, long lastIndex, AlertText text) {
+        if (lastIndex <= afterIndex || !source.hasLastingChangeAfter().test(afterIndex)) {
+            return;
+        }
+        try (ReadOnlyJournal journal = ReadOnlyJournal.open(source.history().data().journal())) {
+            EntrySource entries = journal.snapshot(lastIndex);
+            long firstIndex = Math.max(afterIndex + 1, entries.firstIndex());
+            if (firstIndex > entries.lastIndex()) {
+                return;
+            }
+            try (JournalReader reader = entries.reader(firstIndex)) {
+                for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
+                    if (entry.mutation() instanceof LogMessage line
+                            && line.tag().equals(LogLine.GAP_TAG)) {
+                        text.addLogGap(entry.timeMillis(), Names.toText(line.text()));
+                    }
+                }
+            }
+        } catch (JournalException e) { // damage must block no later alert
+            text.addLogGap(clock.millis(), "a part cannot be read; see 'jpmxcfs journal verify'");
+            LOG.warn("the cluster log was not searched for gaps", e);
+        }
     }
 
     /** Adds one batch to a text, and returns the position after it. */

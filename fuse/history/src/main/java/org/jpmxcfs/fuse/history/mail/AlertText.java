@@ -74,6 +74,12 @@ final class AlertText {
         }
     }
 
+    /** Adds a gap of the cluster log, with the text of its line. */
+    void addLogGap(long timeMillis, String text) {
+        String time = TIME.format(Instant.ofEpochMilli(timeMillis).atZone(zone));
+        gaps.add("cluster log at %s: %s".formatted(time, Printable.line(text)));
+    }
+
     /** Only the very first takeover is the first state: a later one may extend the same gap. */
     private void addTakeover(Change change, List<Coverage.Gap> recorded) {
         ChangeHead head = change.head();
@@ -172,7 +178,8 @@ final class AlertText {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         if (!gaps.isEmpty()) {
-            lines.addAll(List.of("Gaps in this node's history, which may hide changes:", ""));
+            lines.addAll(
+                    List.of("Gaps in this node's history, which may hide changes or tasks:", ""));
             gaps.stream().limit(LINES_MAX).forEach(gap -> lines.add("  " + gap));
             if (gaps.size() > LINES_MAX) {
                 lines.add("  and %d more".formatted(gaps.size() - LINES_MAX));

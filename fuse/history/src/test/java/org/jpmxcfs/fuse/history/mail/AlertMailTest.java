@@ -24,6 +24,8 @@ import org.jpmxcfs.fuse.history.change.ChangedFile;
 import org.jpmxcfs.fuse.history.service.HistoryService;
 import org.jpmxcfs.fuse.history.service.Subscription;
 import org.jpmxcfs.fuse.history.view.ClusterStory;
+import org.jpmxcfs.log.model.Mutation.LogMessage;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -186,6 +188,21 @@ class AlertMailTest {
         assertTrue(
                 mails().get(0).contains("time and author unknown  [grant] permission / eve@pve"),
                 mails()::toString);
+    }
+
+    @Test
+    void shouldMailAGapOfTheClusterLogOnceAndNoOtherLine() throws IOException {
+        story.add(new LogMessage(3, 1, "node2", "root@pam", "pvedaemon", "an error"));
+        pass(2);
+        assertEquals(List.of(), subjects());
+
+        story.add(LogLine.gap("node2", "missing here: 3 lines of node2"));
+        pass(2);
+        restart();
+        pass(120);
+
+        assertEquals(List.of("1 gap"), subjects());
+        assertTrue(mails().get(0).contains(": missing here: 3 lines of node2"), mails()::toString);
     }
 
     @Test
