@@ -15,7 +15,8 @@ my $directory = readlink('/proc/self/cwd') // '/';
 my $prober;             # the process that asks the mount
 
 # Tries while the history process starts. On a disk that hangs it never does, which health has to report in time.
-my $TRIES_MAX = $words[0] eq 'health' ? 2 : 10;
+# On a busy machine its low priority makes the start slow, and log needs no view.
+my $TRIES_MAX = $words[0] =~ /^(?:health|log)\z/ ? 2 : 10;
 
 # The sockets of all daemons by their mount points, named as DaemonSockets does.
 sub sockets {
