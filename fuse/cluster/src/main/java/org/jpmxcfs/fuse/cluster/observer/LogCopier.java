@@ -28,6 +28,9 @@ final class LogCopier implements AutoCloseable {
 
     private static final long RING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A restarted pmxcfs gets the recorded lines back once Corosync runs, and then has no gap. */
+    private static final long MERGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
     private final PeerLog log;
     private final Ring ring;
     private final LogRecorder recorder;
@@ -41,6 +44,7 @@ final class LogCopier implements AutoCloseable {
                     (reason, failure) ->
                             LOG.warn("the cluster log is not recorded, trying again: {}", reason));
     private long ringReadNanos;
+    private long beforeRestartNanos; // of the last poll that found no bare restart
     private String ringTrouble = ""; // as last logged
 
     /** Dumps all lines that pmxcfs holds, in the form of {@code .clusterlog}. */
@@ -61,6 +65,7 @@ final class LogCopier implements AutoCloseable {
         this.unshared = unshared;
         this.nanoClock = nanoClock;
         this.ringReadNanos = nanoClock.getAsLong();
+        this.beforeRestartNanos = ringReadNanos;
     }
 
     void start() {
@@ -70,6 +75,11 @@ final class LogCopier implements AutoCloseable {
     /** Records the new lines, and returns the nanoseconds until the next poll. */
     long copy() throws IOException {
         List<LogLine> newest = log.read();
+        if (!recorder.isBareRestart(newest)) {
+            beforeRestartNanos = nanoClock.getAsLong();
+        } else if (nanoClock.getAsLong() - beforeRestartNanos < MERGE_NANOS_MAX) {
+            return POLL_NANOS;
+        }
         boolean isDue = nanoClock.getAsLong() - ringReadNanos >= RING_NANOS;
         boolean isPartial = newest.size() >= PeerLog.SHOWN_MAX;
         boolean isBurst = isPartial && !recorder.isContinuedBy(newest);

@@ -96,6 +96,11 @@ public final class LogRecorder {
         forgottenSeconds = hasDropped ? lines.get(lines.size() - 1).timeSeconds() : -1;
     }
 
+    /** Whether the ring has only the first line of a restarted daemon, which would follow a gap. */
+    public boolean isBareRestart(List<LogLine> ring) {
+        return ring.size() == 1 && ring.get(0).uid() == 1 && (hasEarlierLines || !known.isEmpty());
+    }
+
     /** Whether the newest lines of the ring, oldest first, follow the recorded ones directly. */
     public boolean isContinuedBy(List<LogLine> newest) {
         return !newest.isEmpty()

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cluster.observer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
@@ -77,6 +78,35 @@ class LogCopierTest {
 
         assertEquals(260, recorded.size());
         assertEquals(List.of("line 60", "line 61"), recorded.subList(59, 61));
+    }
+
+    /** Returns the lines that pmxcfs has lost. */
+    private List<String> restartPmxcfs() throws IOException {
+        List<String> lost = List.copyOf(ring);
+        ring.clear();
+        ring.add(line("node1", 1, "start").replace("1800000000", "1800000009"));
+        logAndCopy(0);
+        return lost;
+    }
+
+    @Test
+    void aRestartOfPmxcfsIsNoGapIfAMergeFollows() throws IOException {
+        ring.addAll(restartPmxcfs());
+
+        logAndCopy(0);
+
+        assertEquals(List.of("start"), recorded.subList(60, recorded.size()));
+    }
+
+    @Test
+    void aRestartOfPmxcfsWithoutAMergeIsAPossibleGap() throws IOException {
+        restartPmxcfs();
+
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        logAndCopy(0);
+
+        assertTrue(recorded.get(60).startsWith("lines may be missing"));
+        assertEquals(List.of("start"), recorded.subList(61, recorded.size()));
     }
 
     @Test
