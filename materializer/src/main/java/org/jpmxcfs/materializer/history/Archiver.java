@@ -14,6 +14,7 @@ import org.jpmxcfs.log.model.Transfer;
 import org.jpmxcfs.materializer.tree.Attributes;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeDifference;
+import org.jpmxcfs.materializer.views.Bookkeeping;
 import org.jpmxcfs.materializer.views.ClusterLog;
 import org.jpmxcfs.materializer.views.LogLine;
 
@@ -107,13 +108,17 @@ public final class Archiver {
             skip = Skip.thin(lastIndex, tree);
         }
         long version = tree.version();
+        long lastUid = tree.clusterLog().lastUid();
         boolean isDone = replayer.apply(entry).isDone();
         if (mutation instanceof Transfer.Committed && isDone) {
             // Its digest would confirm a guess of a content that is redacted later.
             append(skip, RemovedContent.removeFrom(entry));
-        } else if (mutation instanceof Transfer
-                ? isDone
-                : mutation instanceof Mutation.LogMessage || tree.version() != version) {
+        } else if (mutation instanceof Mutation.LogMessage line) {
+            if (tree.clusterLog().lastUid() != lastUid
+                    || Bookkeeping.includes(line.tag(), line.text())) {
+                append(skip, entry);
+            }
+        } else if (mutation instanceof Transfer ? isDone : tree.version() != version) {
             append(skip, entry);
         }
     }

@@ -134,6 +134,19 @@ class LogCommandTest {
     }
 
     @Test
+    @Tag("slow")
+    void theArchiveHasARepeatedRequestOnce() throws IOException {
+        LogMessage retried = new LogMessage(ERROR, 5, "a", "root@pam", "qm", "retried");
+        append(9, retried);
+        append(9, retried);
+        logLogins(ClusterLog.LINES_MAX);
+        node.materializer.flush();
+        node.archiveAll();
+
+        assertEquals(List.of("retried"), texts("--priority=err"));
+    }
+
+    @Test
     void theJournalAloneHasEachLineOnceAndNoBookkeeping() throws IOException {
         LogMessage retried = new LogMessage(INFO, 5, "a", "root@pam", "qm", "retried");
         append(9, retried);
