@@ -232,13 +232,15 @@ public final class YearsBenchmark implements Callable<Integer> {
                         "log",
                         "log " + LongHistory.FIRST_GUEST + " --since=30d",
                         "log " + LongHistory.FIRST_GUEST + " --since=1y",
-                        "log --by=nobody --since=1y")) {
+                        "log --node=n1 --since=1y")) {
             double[] millis = new double[3];
             for (int i = 0; i < millis.length; i++) {
                 millis[i] = run(command.split(" ", -1));
             }
             Arrays.sort(millis);
-            table.line("%8.0f ms  %s", millis[1], command);
+            table.line(
+                    "%8.0f ms %6d lines  %s",
+                    millis[1], Files.readAllLines(output()).size(), command);
         }
     }
 
