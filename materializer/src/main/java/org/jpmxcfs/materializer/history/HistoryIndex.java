@@ -12,12 +12,15 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jpmxcfs.log.EntrySource;
 import org.jpmxcfs.log.JournalException;
@@ -165,6 +168,10 @@ public final class HistoryIndex {
         }
     }
 
+    static Path file(Path directory, long lastIndex, String ending) {
+        return directory.resolve("%020d%s".formatted(lastIndex, ending));
+    }
+
     static long lastIndexOf(Path file) {
         String name = file.getFileName().toString();
         return Long.parseLong(name.substring(0, name.lastIndexOf('.')));
@@ -251,13 +258,23 @@ public final class HistoryIndex {
         return complete;
     }
 
+    /** The entries whose states are stored, readable or not. */
+    NavigableSet<Long> stateIndexes() {
+        return files(directory, STATE).stream()
+                .map(HistoryIndex::lastIndexOf)
+                .filter(last -> last > floor && isEnd(last))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The state as of one of the {@link #stateIndexes}; null if it cannot be read. */
+    StateFile stateAt(long index) {
+        return state(file(directory, index, STATE));
+    }
+
     /** The newest stored state as of {@code index} or an earlier entry; null if there is none. */
     StateFile stateUpTo(long index) {
-        List<Path> files = files(directory, STATE);
-        for (int i = files.size() - 1; i >= 0; i--) {
-            long last = lastIndexOf(files.get(i));
-            boolean isInReach = last <= index && last > floor && isEnd(last);
-            StateFile state = isInReach ? state(files.get(i)) : null;
+        for (long last : stateIndexes().headSet(index, true).descendingSet()) {
+            StateFile state = stateAt(last);
             if (state != null) {
                 return state;
             }

@@ -241,7 +241,7 @@ public final class HistoryIndexer {
     }
 
     private Path file(long last, String ending) {
-        return directory.resolve("%020d%s".formatted(last, ending));
+        return HistoryIndex.file(directory, last, ending);
     }
 
     private static void put(Path file, byte[] bytes) throws IOException {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +126,17 @@ final class StateFile {
             in.get(replies);
             loader.ledger(new RequestLedger.Row(origin, replies));
         }
+    }
+
+    /** The lines of the cluster log, oldest first. Call it once, in place of {@link #load}. */
+    List<LogLine> readLog() {
+        PackedNumbers.get(in); // the checksum
+        row(); // the root
+        for (long left = PackedNumbers.get(in); left > 0; left--) {
+            WorkBudget.check();
+            row();
+        }
+        return lines().stream().sorted(Comparator.comparingLong(LogLine::uid)).toList();
     }
 
     /** The path of a node; null if it does not exist. Requires {@link #load}. */

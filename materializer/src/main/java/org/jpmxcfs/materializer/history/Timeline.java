@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ import org.jpmxcfs.materializer.tree.ContentSource;
 import org.jpmxcfs.materializer.tree.LockTable;
 import org.jpmxcfs.materializer.tree.Tree;
 import org.jpmxcfs.materializer.tree.TreeLoader;
+import org.jpmxcfs.materializer.views.LogLine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -387,6 +389,22 @@ public final class Timeline implements AutoCloseable {
     public long checkpointUpTo(long index) {
         StateFile state = checkpoint(index);
         return state == null ? baseIndex : state.index();
+    }
+
+    /** The entries whose states the index stores, without those of an archive before it. */
+    public NavigableSet<Long> checkpoints() {
+        return historyIndex.stateIndexes();
+    }
+
+    /**
+     * The newest lines of the cluster log as of one of the {@link #checkpoints}, oldest first.
+     *
+     * @return empty if its state cannot be read, or the journal does not confirm it
+     */
+    public Optional<List<LogLine>> logAt(long checkpoint) {
+        return Optional.ofNullable(historyIndex.stateAt(checkpoint))
+                .filter(state -> historyIndex.isConfirmedAt(checkpoint))
+                .map(StateFile::readLog);
     }
 
     /** The newest stored state up to an entry that the journal confirms; null if there is none. */

@@ -64,4 +64,9 @@ public record LogLine(
     public LogLine withText(String other) {
         return new LogLine(uid, index, timeSeconds, priority, pid, node, user, tag, other);
     }
+
+    /** This line with the uid 0, as when it is read from the journal. */
+    public LogLine withoutUid() {
+        return new LogLine(0, index, timeSeconds, priority, pid, node, user, tag, text);
+    }
 }

@@ -62,6 +62,16 @@ public record OpenArchive(ReadOnlyJournal records, ArchivedEntries entries, Time
         }
     }
 
+    /** As {@link #lastGapIn}: 0 without a gap, and the largest index if its file is damaged. */
+    public static long lastGapIndexIn(Path journalDirectory) throws IOException {
+        String text = lastGapIn(journalDirectory);
+        try {
+            return text.isEmpty() ? 0 : Long.parseLong(text);
+        } catch (NumberFormatException damaged) {
+            return Long.MAX_VALUE;
+        }
+    }
+
     /** The IDs of the redactions that were carried out in it. Earlier releases skip an archive. */
     static Path redactedIn(Path journalDirectory) {
         return directoryIn(journalDirectory).resolve("redacted");

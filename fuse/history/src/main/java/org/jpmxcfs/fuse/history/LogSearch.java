@@ -24,7 +24,9 @@ import org.jpmxcfs.log.chronicle.ReadOnlyJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation.LogMessage;
 import org.jpmxcfs.log.util.FailureText;
+import org.jpmxcfs.materializer.history.HistoryIndex;
 import org.jpmxcfs.materializer.history.ProgressListener;
+import org.jpmxcfs.materializer.history.Timeline;
 import org.jpmxcfs.materializer.sqlite.DatabasePosition;
 import org.jpmxcfs.materializer.sqlite.StoreException;
 import org.jpmxcfs.materializer.sqlite.StoredLog;
@@ -34,10 +36,11 @@ import org.jpmxcfs.materializer.views.LogLine;
  * One search of all lines of the cluster log that a node has kept. It needs no tree.
  *
  * <p>The lines are in {@link Part}s. From the newest to the oldest these are: the entries that the
- * database lacks, its table of the newest lines, each segment of the journal before those, the
- * table of the base, each segment of the archive, and the table of the archive's base. A search for
- * the newest lines reads no more parts than it needs. Lines are in the order in which they were
- * recorded; those read from the journal have the uid 0. One thread.
+ * database lacks, its table of the newest lines, the journal before those, the table of the base,
+ * the archive, and the table of the archive's base. Journal and archive are read through a {@link
+ * CheckpointLog} as far as it reaches, and otherwise by segments. A search for the newest lines
+ * reads no more parts than it needs. Lines are in the order in which they were recorded; those read
+ * from the journal have the uid 0. One thread.
  */
 public final class LogSearch implements AutoCloseable {
     /** A line can be in a segment that ended before its time, if its node's clock is ahead. */
@@ -48,6 +51,7 @@ public final class LogSearch implements AutoCloseable {
     private final ProgressListener progress;
     private final List<String> failures = new ArrayList<>();
     private ReadOnlyJournal journal; // null until it is needed
+    private Timeline timeline; // likewise, and if it cannot be opened
     private Optional<OpenArchive> archive = Optional.empty(); // likewise, and if there is none
     private List<LogLine> table = List.of();
     private long storedIndex; // the last entry that the database has
@@ -61,6 +65,12 @@ public final class LogSearch implements AutoCloseable {
     private interface Part {
         /** Returns them, oldest first. */
         List<LogLine> read() throws IOException;
+    }
+
+    /** Splits entries of the journal or of the archive into one part for each segment. */
+    @FunctionalInterface
+    private interface Segments {
+        List<Part> of(long first, long last) throws IOException;
     }
 
     /** A search that has read nothing yet. */
@@ -136,6 +146,14 @@ public final class LogSearch implements AutoCloseable {
         }
     }
 
+    private List<LogLine> readAll(List<Part> parts) throws IOException {
+        List<LogLine> lines = new ArrayList<>();
+        for (Part part : parts) {
+            lines.addAll(read(part));
+        }
+        return lines;
+    }
+
     private void noteNewest(LogLine line) {
         newest = newest == null || line.index() > newest.index() ? line : newest;
     }
@@ -198,7 +216,39 @@ public final class LogSearch implements AutoCloseable {
                 first = last + 1;
             }
         }
-        parts.addAll(segmentsOf(first, tableStart - 1));
+        parts.addAll(journalParts(first, tableStart - 1));
+        return parts;
+    }
+
+    private List<Part> journalParts(long first, long last) throws IOException {
+        if (first > last) {
+            return List.of();
+        }
+        try {
+            timeline =
+                    Timeline.open(
+                            journal.snapshot(),
+                            journal.id(),
+                            data.base(),
+                            HistoryIndex.in(data.journal()));
+        } catch (IOException unusable) {
+            return segmentsOf(first, last); // they need no base
+        }
+        return partsOf(timeline, this::segmentsOf, first, last);
+    }
+
+    /** Uses the checkpoints of a timeline, and the segments for the lines that those lack. */
+    private List<Part> partsOf(Timeline indexed, Segments segments, long first, long last)
+            throws IOException {
+        CheckpointLog log =
+                new CheckpointLog(indexed, (from, to) -> readAll(segments.of(from, to)));
+        List<Part> parts = new ArrayList<>();
+        long next = first;
+        for (EntryRange range : log.split(first, last)) {
+            parts.add(() -> log.linesOf(range));
+            next = range.last() + 1;
+        }
+        parts.addAll(segments.of(next, last));
         return parts;
     }
 
@@ -224,7 +274,19 @@ public final class LogSearch implements AutoCloseable {
         return StoredLog.after(-1, database).stream().filter(line -> line.index() < index).toList();
     }
 
+    /** A checkpoint does not show the archive's gaps, so those up to the last gap are not used. */
     private List<Part> archivedParts(long first, long last) throws IOException {
+        OpenArchive open = archive.orElseThrow();
+        long gapEnd = Math.min(last, OpenArchive.lastGapIndexIn(data.journal()));
+        long periodStart =
+                open.entries().firstIndexFrom(open.records().firstIndexSince(sinceMillis()));
+        long indexed = Math.max(Math.max(first, periodStart), gapEnd + 1);
+        List<Part> parts = new ArrayList<>(archivedSegmentsOf(first, gapEnd));
+        parts.addAll(partsOf(open.timeline(), this::archivedSegmentsOf, indexed, last));
+        return parts;
+    }
+
+    private List<Part> archivedSegmentsOf(long first, long last) throws IOException {
         ArchivedLog log = new ArchivedLog(archive.orElseThrow(), first, last);
         return log.segmentsSince(sinceMillis()).stream()
                 .<Part>map(records -> () -> log.linesOf(records))
@@ -286,6 +348,8 @@ public final class LogSearch implements AutoCloseable {
     private ReadOnlyJournal journal() throws JournalException {
         if (journal == null) {
             journal = ReadOnlyJournal.open(data.journal());
+            HistoryIndex.newest(
+                    HistoryIndex.in(data.journal()), journal.id(), journal::searchEndFrom);
             journal.unlock(); // retention must not wait for the reader of the output
         }
         return journal;
@@ -327,6 +391,9 @@ public final class LogSearch implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (timeline != null) {
+            timeline.close();
+        }
         if (journal != null) {
             journal.close();
         }
