@@ -156,7 +156,7 @@ public final class ObservedNode implements Ordering, Sequencer {
                         InstantSource.system(),
                         "no observer was running");
         LogRecorder recorder =
-                new LogRecorder(data, materializer.tree().clusterLog(), node -> true, this::append);
+                new LogRecorder(data, materializer.tree().clusterLog(), line -> true, this::append);
         UnsharedLines unshared =
                 new UnsharedLines(
                         Names.ofText(nodeName),

@@ -41,7 +41,7 @@ public final class LogRecorder {
     private static final Pattern UNCERTAIN = Pattern.compile("<\\*{2,}>|\\\\|[^ -~]");
 
     private final DataDirectory data;
-    private final Predicate<String> isCopied;
+    private final Predicate<LogLine> isCopied;
     private final Sink sink;
     private final Set<Id> known = new LinkedHashSet<>(); // the oldest first
     private final Map<String, Long> lastUids = new HashMap<>(); // by node
@@ -76,16 +76,16 @@ public final class LogRecorder {
     /**
      * Continues after the stored lines.
      *
-     * @param isCopied whether the lines of a node are wanted
+     * @param isCopied whether a line is wanted
      */
     public LogRecorder(
-            DataDirectory data, ClusterLog stored, Predicate<String> isCopied, Sink sink) {
+            DataDirectory data, ClusterLog stored, Predicate<LogLine> isCopied, Sink sink) {
         this.data = data;
         this.isCopied = isCopied;
         this.sink = sink;
         List<LogLine> lines = stored.newest(ClusterLog.LINES_MAX);
         for (LogLine line : lines) {
-            if (isCopied.test(line.node())) {
+            if (isCopied.test(line)) {
                 unmatched
                         .computeIfAbsent(Id.withoutUid(line), id -> new ArrayList<>(1))
                         .add(line.text());
@@ -94,6 +94,23 @@ public final class LogRecorder {
         hasEarlierLines = !unmatched.isEmpty();
         boolean hasDropped = stored.droppedThrough() > 0 && !lines.isEmpty();
         forgottenSeconds = hasDropped ? lines.get(lines.size() - 1).timeSeconds() : -1;
+    }
+
+    /**
+     * The lines to copy for a node that records its own ones when they are logged. Those between
+     * its last stored line and its start are copied, too: pmxcfs has logged them.
+     */
+    public static Predicate<LogLine> notLoggedBy(
+            String node, ClusterLog stored, long startSeconds) {
+        long lastSeconds =
+                stored.newest(ClusterLog.LINES_MAX).stream()
+                        .filter(line -> line.node().equals(node))
+                        .mapToLong(LogLine::timeSeconds)
+                        .max()
+                        .orElse(-1);
+        return line ->
+                !line.node().equals(node)
+                        || (lastSeconds < line.timeSeconds() && line.timeSeconds() < startSeconds);
     }
 
     /** Whether the ring has only the first line of a restarted daemon, which would follow a gap. */
@@ -119,7 +136,7 @@ public final class LogRecorder {
         if (!fresh.isEmpty() && !append(fresh, mayFollowGap(ring, fresh.get(0)))) {
             return false;
         }
-        ring.forEach(line -> lastUids.put(line.node(), line.uid()));
+        ring.stream().filter(isCopied).forEach(line -> lastUids.put(line.node(), line.uid()));
         return true;
     }
 
@@ -132,8 +149,7 @@ public final class LogRecorder {
             return hasEarlierLines;
         }
         // Lines that are not copied were recorded directly, and can fill the ring, too.
-        return ring.stream()
-                .allMatch(line -> isCopied.test(line.node()) && !known.contains(Id.of(line)));
+        return ring.stream().allMatch(line -> isCopied.test(line) && !known.contains(Id.of(line)));
     }
 
     private boolean append(List<Fresh> lines, boolean mayFollowGap) throws IOException {
@@ -173,7 +189,7 @@ public final class LogRecorder {
         List<Fresh> fresh = new ArrayList<>();
         for (LogLine line : ring) {
             Long previous = previousUids.put(line.node(), line.uid());
-            if (isCopied.test(line.node()) && !known.contains(Id.of(line))) {
+            if (isCopied.test(line) && !known.contains(Id.of(line))) {
                 fresh.add(new Fresh(line, previous == null ? -1 : countBetween(previous, line)));
             }
         }
@@ -190,7 +206,7 @@ public final class LogRecorder {
         int lastStored = 0;
         for (int i = 0; i < ring.size(); i++) {
             LogLine line = ring.get(i);
-            if (!isCopied.test(line.node()) || known.contains(Id.of(line))) {
+            if (!isCopied.test(line) || known.contains(Id.of(line))) {
                 lastStored = i;
             } else if (takeMatch(line)) {
                 lastStored = i;
@@ -199,7 +215,7 @@ public final class LogRecorder {
         }
         // A ring of short lines reaches further back than the tree does.
         ring.subList(0, lastStored).stream()
-                .filter(line -> isCopied.test(line.node()))
+                .filter(isCopied)
                 .filter(line -> line.timeSeconds() <= forgottenSeconds)
                 .forEach(this::remember);
     }

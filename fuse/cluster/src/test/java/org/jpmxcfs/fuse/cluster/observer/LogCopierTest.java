@@ -35,7 +35,7 @@ class LogCopierTest {
                 new LogRecorder(
                         new DataDirectory(mount),
                         new ClusterLog(),
-                        node -> true,
+                        line -> true,
                         (seconds, line) -> recorded.add(line.text()));
         UnsharedLines unshared = new UnsharedLines("node1", ClusterLog::new, line -> fail());
         copier = new LogCopier(new PeerLog(mount), this::dumpAll, recorder, unshared, () -> nanos);

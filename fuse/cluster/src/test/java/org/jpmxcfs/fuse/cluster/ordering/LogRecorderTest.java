@@ -27,6 +27,7 @@ class LogRecorderTest {
     private final ClusterLog stored = new ClusterLog();
     private final List<String> recorded = new ArrayList<>();
     private int acceptedMax = Integer.MAX_VALUE;
+    private long startSeconds;
     private LogRecorder recorder;
 
     @BeforeEach
@@ -35,7 +36,7 @@ class LogRecorderTest {
                 new LogRecorder(
                         new DataDirectory(directory),
                         stored,
-                        node -> !node.equals(OWN_NODE),
+                        LogRecorder.notLoggedBy(OWN_NODE, stored, startSeconds),
                         this::append);
     }
 
@@ -183,6 +184,20 @@ class LogRecorderTest {
                         line("a", 3, 1003, "a3")));
 
         assertEquals(List.of("a1", "a3"), recorded);
+    }
+
+    @Test
+    void ownLinesThatPmxcfsHasLoggedAreRecordedOnce() throws IOException {
+        startSeconds = 2000;
+        List<LogLine> start = List.of(line(OWN_NODE, 1, startSeconds, "start"));
+
+        for (int i = 0; i < 2; i++) {
+            restart();
+            recorder.record(start);
+            recorder.record(join(lines(OWN_NODE, 5, 6), start));
+        }
+
+        assertEquals(List.of("own5", "own6"), recorded);
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.jpmxcfs.fuse.cluster.ordering.corosync;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cluster.membership.HostConfig;
 import org.jpmxcfs.fuse.cluster.ordering.ClusterOrdering;
@@ -119,7 +119,10 @@ public final class CorosyncMember extends ClusterOrdering {
                 new LogRecorder(
                         data,
                         materializer.tree().clusterLog(),
-                        Predicate.not(Names.ofText(nodeName)::equals),
+                        LogRecorder.notLoggedBy(
+                                Names.ofText(nodeName),
+                                materializer.tree().clusterLog(),
+                                Instant.now().getEpochSecond()),
                         engine.files::copyLine);
         this.unshared =
                 new UnsharedLines(
