@@ -2,7 +2,10 @@ package org.jpmxcfs.bench.mount;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.jpmxcfs.bench.LongHistory;
 import org.jpmxcfs.bench.Scratch;
 import org.jpmxcfs.bench.Table;
@@ -154,9 +158,7 @@ public final class YearsBenchmark implements Callable<Integer> {
                     ProcessUsage.time(daemon.process()).toSeconds(), daemon.peakMebibytes());
         }
         Path records = OpenArchive.recordsIn(data.journal());
-        try (ReadOnlyJournal archive = ReadOnlyJournal.open(records)) {
-            printSize("archive", archive.stat().diskBytes());
-        }
+        printSize("archive", compressedBytesOf(records));
         printSize("its index", bytesOf(HistoryIndex.in(records)));
     }
 
@@ -176,6 +178,23 @@ public final class YearsBenchmark implements Callable<Integer> {
                 what + ":", bytes / MEGABYTE, bytes / MEGABYTE / days);
     }
 
+    /** The size of a journal's segments, with gzip for those that are not compressed yet. */
+    private static long compressedBytesOf(Path journal) throws IOException {
+        long bytes = 0;
+        ByteArrayOutputStream newest = new ByteArrayOutputStream();
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(journal, "*.{cq4,gz}");
+                OutputStream gzip = new GZIPOutputStream(newest)) {
+            for (Path segment : segments) {
+                if (segment.toString().endsWith(".gz")) {
+                    bytes += Files.size(segment);
+                } else {
+                    Files.copy(segment, gzip);
+                }
+            }
+        }
+        return bytes + newest.size();
+    }
+
     private static long bytesOf(Path path) throws IOException {
         if (Files.notExists(path)) {
             return 0;
@@ -193,7 +212,8 @@ public final class YearsBenchmark implements Callable<Integer> {
         run("history", guest, "--json", "--objects");
         for (String line : Files.readAllLines(output())) {
             JsonNode change = JSON.readTree(line);
-            if (change.path("by").path("apiUser").asText().startsWith("user")) {
+            boolean isResize = !edits.isEmpty() && line.contains("scsi1"); // it has no undo
+            if (!isResize && change.path("by").path("apiUser").asText().startsWith("user")) {
                 edits.add(change.path("index").asLong());
             }
         }
