@@ -253,7 +253,6 @@ class ArchitectureTest {
                 Set.of(
                         "BlameCommand",
                         "ChangeListing",
-                        "ChangeReporter",
                         "CheckCommand",
                         "Digest",
                         "HistoryCommand",

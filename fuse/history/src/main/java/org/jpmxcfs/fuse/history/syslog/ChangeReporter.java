@@ -122,7 +122,6 @@ public final class ChangeReporter implements AutoCloseable {
 
     /** Reports changes until this is closed. */
     private long follow() throws IOException {
-
         while (!task.isStopped()) {
             long messageCount = sendActions();
             if (position.isLookDue(!hasNothingToSend())) {
