@@ -1,5 +1,6 @@
 package org.jpmxcfs.log.audit;
 
+import java.lang.ref.WeakReference;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -24,7 +25,10 @@ final class EntryHash {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final MessageDigest sha256 = Sha256.begin();
-    private ByteBuffer encoded = ByteBuffer.allocate(BUFFER_BYTES);
+    private final ByteBuffer smallBuffer = ByteBuffer.allocate(BUFFER_BYTES);
+
+    /** Weak, so that one large entry does not cost a mebibyte for the rest of the run. */
+    private WeakReference<ByteBuffer> largeBuffer = new WeakReference<>(null);
 
     private final boolean saltsTexts;
 
@@ -53,7 +57,7 @@ final class EntryHash {
     }
 
     byte[] next(byte[] previous, Entry entry, byte[] contentDigest) {
-        encode(saltsTexts ? withBlankTexts(entry) : entry);
+        ByteBuffer encoded = encode(saltsTexts ? withBlankTexts(entry) : entry);
         sha256.update(previous);
         sha256.update(
                 encoded.array(), 0, encoded.position() - RemovedContent.contentOf(entry).length);
@@ -91,12 +95,19 @@ final class EntryHash {
         return next(previous, entry, contentDigest(new byte[0], entry));
     }
 
-    private void encode(Entry entry) {
+    /** Returns a buffer with the entry before its position, valid until the next call. */
+    private ByteBuffer encode(Entry entry) {
         try {
-            EntryCodec.encode(entry, encoded.clear());
+            EntryCodec.encode(entry, smallBuffer.clear());
+            return smallBuffer;
         } catch (BufferOverflowException large) {
-            encoded = ByteBuffer.allocate(Limits.ENTRY_BYTES_MAX);
-            EntryCodec.encode(entry, encoded);
+            ByteBuffer buffer = largeBuffer.get();
+            if (buffer == null) {
+                buffer = ByteBuffer.allocate(Limits.ENTRY_BYTES_MAX);
+                largeBuffer = new WeakReference<>(buffer);
+            }
+            EntryCodec.encode(entry, buffer.clear());
+            return buffer;
         }
     }
 }
