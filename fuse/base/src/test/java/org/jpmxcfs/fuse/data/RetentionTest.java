@@ -472,11 +472,9 @@ class RetentionTest {
     @Test
     @NeedsRoot
     void shouldGiveUpTheHistoryBeforeChangesOnASmallDisk() throws Exception {
-        Path disk = Files.createDirectory(dataDir.resolve("disk"));
-        Prerequisites.require(
-                run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString()),
-                "the right to mount");
-        try (StoredNode node = StoredNode.open(disk)) {
+        try (SmallDisk small = SmallDisk.tmpfs(dataDir, 32);
+                StoredNode node = StoredNode.open(small.path())) {
+            Path disk = small.path();
             // given
             node.write("a", 900);
             node.materializer.flush();
@@ -491,8 +489,6 @@ class RetentionTest {
             assertEquals(1, node.journal.stat().segments().size());
             assertTrue(retention.loss().contains("MiB of the disk were free"), retention.loss());
             node.write("b", 900);
-        } finally {
-            run("umount", "-l", disk.toString());
         }
     }
 
@@ -529,11 +525,9 @@ class RetentionTest {
     @Test
     @NeedsRoot
     void shouldFreeAFullDiskWithoutTheHelpOfThoseWhoHaveTheHistoryOpen() throws Exception {
-        Path disk = Files.createDirectory(dataDir.resolve("disk"));
-        Prerequisites.require(
-                run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", disk.toString()),
-                "the right to mount");
-        try (StoredNode node = StoredNode.open(disk)) {
+        try (SmallDisk small = SmallDisk.tmpfs(dataDir, 48);
+                StoredNode node = StoredNode.open(small.path())) {
+            Path disk = small.path();
             // given
             for (int i = 0; i < 20; i++) {
                 node.write("large", Integer.toString(i % 10).repeat(500_000));
@@ -571,8 +565,6 @@ class RetentionTest {
                     file.close();
                 }
             }
-        } finally {
-            run("umount", "-l", disk.toString());
         }
     }
 
