@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Member;
+import org.jpmxcfs.log.model.SnapshotMetadata;
 import org.jpmxcfs.transport.raft.wire.Message;
 
 /**
@@ -148,8 +149,23 @@ public final class Replica {
         } else if (input instanceof Input.SnapshotInstalled installed) {
             follower.installed(installed.mark(), installed.usable(), step);
         } else if (input instanceof Input.DropAllowed allowed) {
-            leader.dropUpTo(Math.min(allowed.index(), log.deliveredIndex()), step);
+            dropUpTo(allowed.index(), step);
         } // A tick has no further content: each step checks the time.
+    }
+
+    /**
+     * As {@link Input.DropAllowed}, without any other effect. It may therefore be called while the
+     * effects of a step are carried out, and after that has failed.
+     *
+     * @return the mark, which the caller stores before it drops entries
+     */
+    public SnapshotMetadata dropUpTo(long index, long nowNanos) {
+        dropUpTo(index, new Step(nowNanos - suspendedNanos));
+        return log.mark();
+    }
+
+    private void dropUpTo(long index, Step step) {
+        leader.dropUpTo(Math.min(index, log.deliveredIndex()), step);
     }
 
     private void lead(Step step) {

@@ -335,7 +335,7 @@ public final class ClusterSequencer implements Sequencer, LinkListener {
      * them. Those that another member needs stay.
      */
     public void allowDropUpTo(long index) {
-        loop.execute(() -> loop.allowDropUpTo(index));
+        loop.allowDropUpTo(index);
     }
 
     /**

@@ -65,11 +65,11 @@ public final class MarkFile {
         }
     }
 
-    private final Path file;
+    private final ReservedFile file; // a full disk is freed only after the mark has moved
     private Content content; // guarded by this
 
     private MarkFile(Path file, Content content) {
-        this.file = file;
+        this.file = new ReservedFile(file);
         this.content = content;
     }
 
@@ -275,7 +275,7 @@ public final class MarkFile {
     }
 
     private void save(Content next) throws IOException {
-        DurableFiles.replace(file, MAPPER.writeValueAsBytes(next));
+        file.replace(MAPPER.writeValueAsBytes(next));
         content = next;
     }
 

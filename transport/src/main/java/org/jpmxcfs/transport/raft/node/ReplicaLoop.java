@@ -75,10 +75,12 @@ final class ReplicaLoop {
     private volatile boolean acceptsChanges; // as of the last step
     private volatile ClusterStatus status;
     private volatile long appliedIndex; // newest entry that readers see
+    private volatile long droppableIndex; // any thread sets it
 
     private Links links;
     private ClusterListener listener;
     private Replica replica; // null while this node takes no part
+    private Replica newestReplica; // also after a failure has ended it; null while stopped
     private RequestNumbers numbers;
     private List<Member> wanted = List.of();
     private List<Member> linked; // at the last call of links.connect(); null before
@@ -88,7 +90,6 @@ final class ReplicaLoop {
     private CompletableFuture<Void> leadershipTransferred; // completes when this node does not lead
     private boolean stopped;
     private long lastWaitId;
-    private long droppableIndex; // kept for the next replica, which may need that space
 
     ReplicaLoop(
             ClusterConfig config,
@@ -115,7 +116,8 @@ final class ReplicaLoop {
     }
 
     private ReplicaStorage newStorage() {
-        return new ReplicaStorage(config, journal, state, marks, rollback, this::execute);
+        return new ReplicaStorage(
+                config, journal, state, marks, rollback, this::execute, this::releaseEntries);
     }
 
     // --- any thread -----------------------------------------------------------------------------
@@ -136,6 +138,7 @@ final class ReplicaLoop {
     /** Starts again, after {@link #stop} and {@link #closeStorage}. */
     void restart() throws IOException {
         storage = newStorage();
+        droppableIndex = 0; // the state may have been replaced
         start(links, listener);
     }
 
@@ -173,6 +176,11 @@ final class ReplicaLoop {
         return requests.stream()
                 .filter(id -> state.isDone(config.self(), id))
                 .collect(Collectors.toSet());
+    }
+
+    void allowDropUpTo(long index) {
+        droppableIndex = index;
+        execute(() -> step(new Input.DropAllowed(index)));
     }
 
     /** Why there is no replica; null while there is one. */
@@ -239,9 +247,13 @@ final class ReplicaLoop {
         step(new Input.AwaitApplied(lastWaitId, node));
     }
 
-    void allowDropUpTo(long index) {
-        droppableIndex = replica == null ? index : 0;
-        step(new Input.DropAllowed(index));
+    /** Releases the droppable entries ahead of the inputs that wait, and returns the new mark. */
+    private Optional<SnapshotMetadata> releaseEntries() {
+        long index = droppableIndex;
+        return Optional.ofNullable(newestReplica)
+                .map(newest -> newest.dropUpTo(index, nanos()))
+                // A later mark may be a snapshot's, at which the journal has not restarted yet.
+                .filter(mark -> mark.index() <= index);
     }
 
     void want(List<Member> members) {
@@ -307,6 +319,7 @@ final class ReplicaLoop {
             saveCommitted();
         }
         discardReplica(refusal == null ? Refusal.IO_ERROR : refusal);
+        newestReplica = null;
         status = status.withTrouble("this node is stopping", appliedIndex);
         answerAll();
         completeTransfer();
@@ -600,9 +613,10 @@ final class ReplicaLoop {
 
     private void adopt(Replica newReplica) {
         replica = newReplica;
+        newestReplica = newReplica;
         refusal = null;
         want(wanted);
-        allowDropUpTo(droppableIndex);
+        step(new Input.DropAllowed(droppableIndex));
         scheduleFinishBatch();
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jpmxcfs.log.Ballot;
 import org.jpmxcfs.log.Doubt;
 import org.jpmxcfs.log.Journal;
@@ -49,6 +50,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     private final SnapshotFiles snapshots;
     private final boolean isDurableAtOnce;
     private final Executor loop;
+    private final Supplier<Optional<SnapshotMetadata>> release;
     private final ExecutorService syncThread = thread("cluster-sync");
     private final ExecutorService worker = thread("cluster-worker");
     private long outlinedIndex; // of the newest outline that was saved
@@ -60,6 +62,8 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
      * Storage below the directory of {@code config}.
      *
      * @param loop runs tasks on the loop thread, and ignores them once that has ended
+     * @param release makes the replica give up the entries that may be dropped, and returns its
+     *     mark
      */
     ReplicaStorage(
             ClusterConfig config,
@@ -67,7 +71,8 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
             ReplicatedState state,
             MarkFile marks,
             RollbackDetector rollback,
-            Executor loop) {
+            Executor loop,
+            Supplier<Optional<SnapshotMetadata>> release) {
         this.journal = journal;
         this.state = state;
         this.marks = marks;
@@ -75,6 +80,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         this.snapshots = new SnapshotFiles(config.directory());
         this.isDurableAtOnce = config.durability() == Durability.BATCH;
         this.loop = loop;
+        this.release = release;
     }
 
     /** A thread that ignores tasks once it was stopped. */
@@ -142,12 +148,39 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
 
     /** Fails if there is no space, before {@link #recover} does any work. */
     void checkSpace() throws IOException {
-        journal.saveCommitted(journal.committedIndex());
+        write(() -> journal.saveCommitted(journal.committedIndex()));
+    }
+
+    @FunctionalInterface
+    private interface JournalWrite {
+        void run() throws JournalException;
+    }
+
+    /**
+     * On a full disk, drops the entries that may be dropped, and writes again. The usual request to
+     * drop them would wait in the loop's queue until this write has ended the replica.
+     */
+    private void write(JournalWrite write) throws JournalException {
+        try {
+            write.run();
+        } catch (JournalException e) {
+            if (e.reason() != JournalException.Reason.FULL) {
+                throw e;
+            }
+            SnapshotMetadata mark = release.get().orElseThrow(() -> e);
+            try {
+                drop(mark);
+            } catch (IOException notDropped) {
+                e.addSuppressed(notDropped);
+                throw e;
+            }
+            write.run();
+        }
     }
 
     @Override
     public void saveBallot(Ballot ballot) throws IOException {
-        journal.saveBallot(ballot);
+        write(() -> journal.saveBallot(ballot));
         rollback.voted(ballot);
     }
 
@@ -162,7 +195,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     @Override
     public void truncateFrom(long index) throws IOException {
         rollback.endsAt(index - 1);
-        journal.truncateFrom(index);
+        write(() -> journal.truncateFrom(index));
     }
 
     /**
@@ -173,7 +206,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
      */
     @Override
     public void append(Entry entry) throws IOException {
-        journal.append(entry);
+        write(() -> journal.append(entry));
         rollback.endsAt(entry.index());
         if (entry.mutation() instanceof Mutation.MembersChanged) {
             journal.sync(entry.index());
@@ -192,7 +225,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
     void saveCommitted(Replica replica) throws IOException {
         long index = replica.log().committedIndex();
         if (index > journal.committedIndex()) {
-            journal.saveCommitted(index);
+            write(() -> journal.saveCommitted(index));
         }
         if (index - outlinedIndex >= OUTLINE_INTERVAL) {
             outlinedIndex = index;
@@ -362,8 +395,7 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
         worker.execute(
                 () -> {
                     try {
-                        marks.moveTo(mark);
-                        journal.dropBefore(mark.index() + 1);
+                        drop(mark);
                     } catch (IOException | RuntimeException e) {
                         LOG.warn(
                                 "entries up to {} could not be dropped, later ones will be: {}",
@@ -372,6 +404,11 @@ final class ReplicaStorage implements Step.Storage<IOException>, Source {
                                 e);
                     }
                 });
+    }
+
+    private void drop(SnapshotMetadata mark) throws IOException {
+        marks.moveTo(mark);
+        journal.dropBefore(mark.index() + 1);
     }
 
     /** Waits for work under way, for a bounded time, and deletes the snapshots. Any thread. */

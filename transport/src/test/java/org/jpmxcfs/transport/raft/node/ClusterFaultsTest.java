@@ -196,6 +196,43 @@ class ClusterFaultsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDropEntriesForAWriteThatFindsTheDiskFull(boolean leads) throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 2)) {
+            TestNode full = leads ? cluster.leader() : cluster.follower();
+            long index = storeOneChange(full);
+            full.journal().fillUntilDropOf(index, () -> full.sequencer().allowDropUpTo(index));
+
+            assertTrue(full.submit("b").isDone());
+
+            assertEquals(index, markIndex(full));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDropEntriesAfterAFullDiskHasEndedTheReplica(boolean leads) throws Exception {
+        try (TestCluster cluster = TestCluster.started(directory, 2)) {
+            TestNode full = leads ? cluster.leader() : cluster.follower();
+            long index = storeOneChange(full);
+            full.journal().fillUntilDropOf(index, () -> {});
+            full.submit("b");
+            await("quorum is lost", () -> !full.sequencer().isQuorate());
+
+            full.sequencer().allowDropUpTo(index);
+
+            await("changes resume", () -> full.submit("c" + System.nanoTime()).isDone());
+            assertEquals(index, markIndex(full));
+        }
+    }
+
+    private static long storeOneChange(TestNode node) throws Exception {
+        assertTrue(node.submit("a").isDone());
+        node.state().flush();
+        return node.state().appliedIndex();
+    }
+
     @Test
     @Tag("slow")
     void shouldLoseQuorumAndLetChangesWaitWhileItsDiskHangs() throws Exception {

@@ -16,6 +16,8 @@ final class FullableJournal implements Journal {
     private volatile JournalException.Reason trouble; // null when there is none
     private volatile CompletableFuture<Void> answering = CompletableFuture.completedFuture(null);
     private volatile long syncCount;
+    private volatile long obstructingIndex; // the disk is full while the journal has this entry
+    private volatile Runnable spaceCheck = () -> {};
     private final AtomicLong readCount = new AtomicLong();
 
     FullableJournal(Journal journal) {
@@ -24,6 +26,12 @@ final class FullableJournal implements Journal {
 
     void trouble(JournalException.Reason reason) {
         trouble = reason;
+    }
+
+    /** Refuses writes until an entry is dropped. Each of them first runs {@code spaceCheck}. */
+    void fillUntilDropOf(long index, Runnable spaceCheck) {
+        this.spaceCheck = spaceCheck;
+        obstructingIndex = index;
     }
 
     /** Writes wait until the returned future is completed. */
@@ -44,6 +52,10 @@ final class FullableJournal implements Journal {
 
     private void check() throws JournalException {
         answering.join();
+        if (firstIndex() <= obstructingIndex) {
+            spaceCheck.run();
+            throw new JournalException(JournalException.Reason.FULL, "test: full of old entries");
+        }
         JournalException.Reason reason = trouble;
         if (reason != null) {
             throw new JournalException(reason, "test: " + reason);

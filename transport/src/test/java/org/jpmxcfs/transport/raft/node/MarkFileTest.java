@@ -119,7 +119,8 @@ class MarkFileTest {
                         new RecordedState(database),
                         marks,
                         TestNode.rollbackDetector(directory, journal),
-                        Runnable::run)
+                        Runnable::run,
+                        Optional::empty)
                 .recover();
     }
 

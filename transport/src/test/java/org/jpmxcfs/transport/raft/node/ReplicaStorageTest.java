@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jpmxcfs.log.InMemoryJournal;
 import org.jpmxcfs.log.model.Entry;
 import org.jpmxcfs.log.model.Mutation;
@@ -21,7 +22,8 @@ class ReplicaStorageTest {
         RollbackDetector rollback = TestNode.rollbackDetector(home, journal);
         ClusterConfig config = ClusterConfig.of(1, home, Durability.BATCH);
         ReplicaStorage storage =
-                new ReplicaStorage(config, journal, null, null, rollback, Runnable::run);
+                new ReplicaStorage(
+                        config, journal, null, null, rollback, Runnable::run, Optional::empty);
         storage.append(new Entry(1, 1, 1, 1, 0, TestCluster.create("a")));
         assertEquals(0, journal.syncCount());
         // when

@@ -3,6 +3,7 @@ package org.jpmxcfs.fuse.it.cluster;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import org.jpmxcfs.fuse.it.LargeSaves;
 import org.jpmxcfs.fuse.it.LoopDisk;
@@ -25,7 +26,7 @@ class SmallDiskIT {
                 cluster.awaitQuorate();
 
                 LargeSaves.replace(savingOn(small), 2 * DISK_BYTES);
-                byte[] last = LargeSaves.replaceOnFilledDisk(savingOn(small), disk);
+                byte[] last = LargeSaves.replaceOnFilledDisk(savingWithoutReserveOn(small), disk);
 
                 Files.delete(small.daemon().data("ballast"));
                 small.stop();
@@ -43,10 +44,25 @@ class SmallDiskIT {
      * journal without space causes the same error, so the member's log must not report that.
      */
     private static LargeSaves.Saver savingOn(Member member) {
-        return content -> {
-            Cluster.patiently(() -> LargeSaves.to(member.path("large")).save(content));
+        return content -> Cluster.patiently(() -> saveOnce(member, content));
+    }
+
+    private static void saveOnce(Member member, byte[] content) throws IOException {
+        try {
+            LargeSaves.to(member.path("large")).save(content);
+        } finally {
             String log = member.daemon().foregroundErr();
             assertFalse(log.contains("read-only until it can be stored again"), log);
+        }
+    }
+
+    /**
+     * The program that fills a disk also takes the reserve, if the journal releases it meanwhile.
+     */
+    private static LargeSaves.Saver savingWithoutReserveOn(Member member) {
+        return content -> {
+            savingOn(member).save(content);
+            Files.deleteIfExists(member.daemon().data("journal", ".queue", "reserve"));
         };
     }
 }
