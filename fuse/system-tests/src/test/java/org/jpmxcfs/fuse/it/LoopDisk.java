@@ -15,6 +15,7 @@ import org.jpmxcfs.log.Prerequisites;
 /** A file system of its own in a file, which can be filled, frozen, and lose its power. */
 public final class LoopDisk implements AutoCloseable {
     private static final Path MKFS_DIRECTORY = Path.of("/usr/sbin");
+    private static final int BLOCK_BYTES_MIN = 1 << 10; // of any file system
 
     /** Kinds that Proxmox nodes have their data on. */
     enum Kind {
@@ -183,7 +184,7 @@ public final class LoopDisk implements AutoCloseable {
         byte[] block = new byte[64 << 10];
         try (RandomAccessFile file = new RandomAccessFile(ballast.toFile(), "rw")) {
             file.seek(file.length());
-            for (int size = block.length; size > 0; size /= 4) {
+            for (int size = block.length; size >= BLOCK_BYTES_MIN; size /= 4) {
                 writeUntilFull(file, block, size);
             }
         }
