@@ -8,7 +8,7 @@ jpmxcfs observe --install
 
 # Prints the Perl code that creates the VM with the id $1, the name $2 and the further lines $3.
 new_vm() {
-    echo "save('$vms/$1.conf', qq(cores: 2\nmemory: 2048\nname: $2\n${3:-}));"
+    printf '%s\n' "save('$vms/$1.conf', qq(cores: 2\nmemory: 2048\nname: $2\n${3:-}));"
 }
 
 # As the user $1, replaces the pattern $3 by $4 in the VM $2.
