@@ -123,7 +123,7 @@ class ClusterJoinTest {
         // then
         assertEquals(0, joined.status(), joined.err());
         assertEquals(
-                "node2 is now in cluster home: id 2, address 10.0.0.2, port 6000; start it with 'jpmxcfs mount MOUNTPOINT --data-dir=%s', and it synchronizes\n"
+                "node2 is now in cluster home: id 2, address 10.0.0.2, port 6000; start it with 'jpmxcfs mount %s-mount --data-dir=%<s', and it synchronizes\n"
                         .formatted(dir.resolve("node2")),
                 joined.out());
         ClusterFiles files = ClusterFiles.in(new DataDirectory(dir.resolve("node2")));

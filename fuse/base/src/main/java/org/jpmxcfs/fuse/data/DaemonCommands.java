@@ -3,8 +3,11 @@ package org.jpmxcfs.fuse.data;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jpmxcfs.fuse.machine.DemoDirectory;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 
@@ -40,7 +43,26 @@ public final class DaemonCommands {
     public static DaemonCommands of(DataDirectory data) {
         return data.equals(DataDirectory.OF_SYSTEM)
                 ? ofSystem(ROOT)
-                : new DaemonCommands(ROOT, Launch.MOUNT_BY_HAND, Path.of("MOUNTPOINT"), data);
+                : new DaemonCommands(ROOT, Launch.MOUNT_BY_HAND, advisedMountPoint(data), data);
+    }
+
+    /** A mount point beside a data directory, so that advice runs as printed. */
+    private static Path advisedMountPoint(DataDirectory data) {
+        return DemoDirectory.ofData(data.path())
+                .map(demo -> demo.mountPoint(data.path().getFileName().toString()))
+                .orElse(Path.of(data + "-mount"));
+    }
+
+    /** What a command needs to reach the running node: a space and an option, or nothing. */
+    public String mountOption() {
+        return mountPoint.equals(SYSTEM_MOUNT) ? "" : " --mount=" + ShellWord.of(mountPoint);
+    }
+
+    /** What a command needs to reach the stopped node: a space and an option, or nothing. */
+    public String dataDirOption() {
+        return data.equals(DataDirectory.OF_SYSTEM)
+                ? ""
+                : " --data-dir=" + ShellWord.of(data.path());
     }
 
     /** For the node at a mount point, whose daemon may be stopped. */
@@ -127,6 +149,10 @@ public final class DaemonCommands {
     }
 
     private String startCommand() {
+        Optional<DemoDirectory> demo = DemoDirectory.ofMount(mountPoint);
+        if (demo.isPresent()) {
+            return demo.get().startCommand();
+        }
         return switch (launch) {
             case SERVICE -> "systemctl start " + withHa("jpmxcfs");
             case SERVICE_NOT_INSTALLED ->
@@ -134,8 +160,10 @@ public final class DaemonCommands {
             case PMXCFS -> "systemctl start " + withHa("pve-cluster");
             case MOUNT_BY_HAND ->
                     "jpmxcfs mount"
-                            + (mountPoint.equals(SYSTEM_MOUNT) ? "" : " " + mountPoint)
-                            + (data.equals(DataDirectory.OF_SYSTEM) ? "" : " --data-dir=" + data);
+                            + (mountPoint.equals(SYSTEM_MOUNT)
+                                    ? ""
+                                    : " " + ShellWord.of(mountPoint))
+                            + dataDirOption();
             case OBSERVER -> "systemctl start jpmxcfs-observe";
             case OBSERVER_NOT_INSTALLED -> "jpmxcfs observe --install";
             case OBSERVER_BY_HAND -> "jpmxcfs observe";
@@ -151,7 +179,7 @@ public final class DaemonCommands {
         return switch (launch) {
             case SERVICE, SERVICE_NOT_INSTALLED -> "systemctl stop " + withHa("jpmxcfs");
             case PMXCFS -> "systemctl stop " + withHa("pve-cluster");
-            case MOUNT_BY_HAND -> "jpmxcfs umount " + mountPoint;
+            case MOUNT_BY_HAND -> "jpmxcfs umount " + ShellWord.of(mountPoint);
             case OBSERVER -> "systemctl stop jpmxcfs-observe";
             case OBSERVER_NOT_INSTALLED, OBSERVER_BY_HAND ->
                     "kill $(head -n 1 %s)".formatted(data.holder());

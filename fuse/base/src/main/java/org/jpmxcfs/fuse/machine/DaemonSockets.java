@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.jpmxcfs.log.util.Sha256;
 
 /** Where daemons have their sockets. Each is named after the mount point of its tree. */
@@ -20,9 +21,14 @@ public final class DaemonSockets {
     /**
      * The socket of a daemon: {@code etc-pve.socket} for {@code /etc/pve}. A slash becomes a
      * hyphen, and each byte but letters, digits, dots and underscores is written as {@code %XX}, so
-     * that scripts can compute the name. One that is too long becomes a hash.
+     * that scripts can compute the name. One that is too long becomes a hash. A demo keeps its
+     * sockets in its own directory.
      */
     public static Path of(Path mountPoint) {
+        Optional<DemoDirectory> demo = DemoDirectory.ofMount(mountPoint);
+        if (demo.isPresent()) {
+            return demo.get().socket(mountPoint.getFileName().toString());
+        }
         StringBuilder name = new StringBuilder();
         for (byte each : mountPoint.toString().substring(1).getBytes(StandardCharsets.UTF_8)) {
             if (each == '/') {

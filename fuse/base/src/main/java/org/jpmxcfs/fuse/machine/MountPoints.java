@@ -225,7 +225,7 @@ public final class MountPoints {
     }
 
     /** An absolute path without links, whose last parts may be missing. */
-    private static Path withoutLinks(Path path) throws IOException {
+    public static Path withoutLinks(Path path) throws IOException {
         Path existing = path;
         while (!Files.exists(existing)) {
             existing = existing.getParent();

@@ -71,7 +71,7 @@ class DaemonCommandsTest {
     @Test
     void shouldNameAnotherDataDirectory() {
         assertEquals(
-                "'jpmxcfs mount MOUNTPOINT --data-dir=/srv/a'",
+                "'jpmxcfs mount /srv/a-mount --data-dir=/srv/a'",
                 DaemonCommands.of(new DataDirectory(Path.of("/srv/a"))).start());
     }
 

@@ -123,7 +123,8 @@ public final class ServiceUnit {
         write(Path.of(System.getProperty("java.class.path")).getParent(), launcher());
     }
 
-    private static Path launcher() throws UserException {
+    /** The script that has started this program. */
+    public static Path launcher() throws UserException {
         String launcher = System.getProperty(LAUNCHER);
         if (launcher == null) {
             throw new UserException(
