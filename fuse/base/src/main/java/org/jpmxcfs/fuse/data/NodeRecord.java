@@ -42,11 +42,12 @@ public record NodeRecord(
         boolean hasChangedEngine,
         Adoption adoption,
         String renaming,
+        GivenName name,
         List<Move> moves) {
     private static final int VERSION = 1;
 
     private static final NodeRecord NEW =
-            new NodeRecord(VERSION, new Configured(), false, null, null, List.of());
+            new NodeRecord(VERSION, new Configured(), false, null, null, null, List.of());
 
     private static final JsonMapper JSON =
             JsonMapper.builder()
@@ -80,6 +81,12 @@ public record NodeRecord(
             renumbering = renumbering == null ? Map.of() : Map.copyOf(renumbering);
         }
     }
+
+    /**
+     * The name of a node that is not named after its host. It is valid only on that host, so that a
+     * copy of the directory does not start as the same member elsewhere.
+     */
+    public record GivenName(String node, String host) {}
 
     /** Gives a file or directory another name, unless that is taken. */
     public record Move(String from, String to) {}
@@ -122,6 +129,7 @@ public record NodeRecord(
                         Files.exists(data.renaming())
                                 ? Files.readString(data.renaming()).strip()
                                 : renaming,
+                        name,
                         List.of())
                 .withOwnTree(data);
     }
@@ -181,19 +189,23 @@ public record NodeRecord(
     // --- steps ----------------------------------------------------------------------------------
 
     public NodeRecord with(NodeState next) {
-        return new NodeRecord(VERSION, next, hasChangedEngine, adoption, renaming, moves);
+        return new NodeRecord(VERSION, next, hasChangedEngine, adoption, renaming, name, moves);
     }
 
     public NodeRecord withAdoption(Adoption next) {
-        return new NodeRecord(VERSION, state, hasChangedEngine, next, renaming, moves);
+        return new NodeRecord(VERSION, state, hasChangedEngine, next, renaming, name, moves);
     }
 
     public NodeRecord withRenaming(String next) {
-        return new NodeRecord(VERSION, state, hasChangedEngine, adoption, next, moves);
+        return new NodeRecord(VERSION, state, hasChangedEngine, adoption, next, name, moves);
+    }
+
+    public NodeRecord withName(GivenName next) {
+        return new NodeRecord(VERSION, state, hasChangedEngine, adoption, renaming, next, moves);
     }
 
     public NodeRecord withChangedEngine() {
-        return new NodeRecord(VERSION, state, true, adoption, renaming, moves);
+        return new NodeRecord(VERSION, state, true, adoption, renaming, name, moves);
     }
 
     public NodeRecord moving(DataDirectory data, Path from, Path to) {
@@ -204,7 +216,7 @@ public record NodeRecord(
     }
 
     private NodeRecord withMoves(List<Move> next) {
-        return new NodeRecord(VERSION, state, hasChangedEngine, adoption, renaming, next);
+        return new NodeRecord(VERSION, state, hasChangedEngine, adoption, renaming, name, next);
     }
 
     public NodeRecord movingTree(DataDirectory data, Path directory) {

@@ -1,6 +1,7 @@
 package org.jpmxcfs.fuse.cli.commands;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -266,6 +267,7 @@ public final class MountCommand extends PrintingCommand {
 
     private void serveNode(NodeConfig config, StopOnSignal stop) throws UserException {
         Node node = Node.start(config, new StartProgress(this::notifyLauncher));
+        storeName(config);
         if (detached) {
             // In the foreground, the log has shown them already.
             node.notices().forEach(notice -> err.println("jpmxcfs: " + notice));
@@ -326,7 +328,7 @@ public final class MountCommand extends PrintingCommand {
 
     private NodeConfig config() throws UserException {
         Engine chosen = local ? Engine.LOCAL : engine;
-        String name = node.name();
+
         DataDirectory data = at == null ? dataDir.directory() : dataDir.orOfMount();
         Optional<Path> point =
                 at == null && !ClusterFiles.hasMount(data)
@@ -336,7 +338,7 @@ public final class MountCommand extends PrintingCommand {
                 new MachineAccess.Asked(
                         chosen, corosyncConf.map(Path::toAbsolutePath), ipcService, noIpc);
         return new NodeConfig(
-                name,
+                nodeName(data),
                 chosen,
                 data,
                 new StorageSettings(durability, services.history(), syncWindow, flushDelay),
@@ -349,6 +351,24 @@ public final class MountCommand extends PrintingCommand {
                         runDir.toAbsolutePath(),
                         bootIdFile.toAbsolutePath(),
                         MachineAccess.of(point, data, asked)));
+    }
+
+    /** Proxmox finds the node at /etc/pve by host name; only a Raft member has a fixed name. */
+    private String nodeName(DataDirectory data) throws UserException {
+        boolean followsHost =
+                mountPoint.path().equals(NodeConfig.Mount.POINT_OF_SYSTEM)
+                        && Files.notExists(data.cluster());
+        return followsHost ? node.name() : node.orStoredIn(data);
+    }
+
+    private static void storeName(NodeConfig config) {
+        try {
+            NodeNameOption.store(config.data(), config.nodeName());
+        } catch (IOException failed) {
+            LOG.warn(
+                    "the node name cannot be stored ({}); give --node at the next start, too",
+                    FailureText.of(failed));
+        }
     }
 
     private void announce(NodeConfig config, Supplier<Optional<String>> remark) {

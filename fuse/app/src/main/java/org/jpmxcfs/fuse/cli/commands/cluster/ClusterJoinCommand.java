@@ -29,6 +29,7 @@ import org.jpmxcfs.fuse.data.OtherNodes;
 import org.jpmxcfs.fuse.data.StoppedNode;
 import org.jpmxcfs.fuse.files.ClusterIdFile;
 import org.jpmxcfs.fuse.files.Printable;
+import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.log.model.Names;
 import org.jpmxcfs.log.util.Plural;
 import org.jpmxcfs.log.util.UserException;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = {
             "Join the cluster that invited this node.",
+            "A new node takes its name from the token.",
             "Stop the service first. The node gets the cluster's tree at its next start, and its guests"
                     + " come along with what they need. If their ids are taken, nothing changes."
         },
@@ -105,13 +107,22 @@ final class ClusterJoinCommand extends PrintingCommand {
             throw misuse("--replace brings no guests, so --renumber has no effect: leave one out");
         }
         Token given = Token.parse(tokenText());
-        String nodeName = node.name();
+        String nodeName =
+                hasName(dataDir.directory()) ? node.orStoredIn(dataDir.directory()) : given.node();
+        NodeNameOption.require(nodeName, "a token for a name");
         if (!nodeName.equals(given.node())) {
             throw new UserException(
                     "the token is for node %s and this is %s: rename this host, or give --node=%s"
                             .formatted(given.node(), nodeName, given.node()));
         }
         dataDir.locked(data -> join(data, given, nodeName));
+    }
+
+    /** A token that is pasted on the wrong machine must not rename a node that exists there. */
+    private boolean hasName(DataDirectory data) {
+        return node.isGiven()
+                || Files.exists(data.database())
+                || (data.equals(DataDirectory.OF_SYSTEM) && ServiceUnit.hasPmxcfs(Path.of("/")));
     }
 
     private void join(DataDirectory data, Token given, String nodeName) throws IOException {
@@ -137,6 +148,7 @@ final class ClusterJoinCommand extends PrintingCommand {
                         MarkFile::join,
                         listenOn,
                         now -> FormerTree.putAside(data, now, aside, hasGuests, renumber.ids()));
+        NodeNameOption.store(data, nodeName);
         if (Files.exists(aside)) {
             out.printf(
                     "kept the old tree with its history in %s; to look at it:%n  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%1$s%n",

@@ -240,7 +240,9 @@ final class NodeBackupCommand extends PrintingCommand {
 
     private String nodeName(DataDirectory data) throws UserException {
         Optional<Path> mount = DataDirLock.mountPoint(data);
-        return mount.isPresent() ? LiveMount.at(mount.get()).status().daemon().node() : node.name();
+        return mount.isPresent()
+                ? LiveMount.at(mount.get()).status().daemon().node()
+                : node.orStoredIn(data);
     }
 
     private void copyTree(DataDirectory data, Path copy, String nodeName) throws IOException {
