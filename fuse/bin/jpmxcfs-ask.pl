@@ -38,12 +38,23 @@ sub point_of_data_dir {
     return $point // die "no daemon\n";
 }
 
+# The socket of the demo's node that holds a path, by its mount point, as DemoDirectory names it.
+sub demo_socket {
+    my ($path) = @_;
+    my ($demo, $node) = $path =~ m{^(.*?)/(node[1-3])(?:/|\z)} or return;
+    return if $demo =~ m{/nodes\z};    # inside a mount, which may be stuck
+    my $owner = (lstat "$demo/.jpmxcfs-demo")[4] // return;
+    return $owner == 0 ? ("$demo/$node" => "$demo/.jpmxcfs-demo/$node.socket") : ();
+}
+
 # Connects to the daemon that is most likely meant. It refuses a command about another node.
 sub connect_to_daemon {
-    my %sockets = sockets();
     my @points = point_of_data_dir();
+    my @paths = ((map { m{^/} ? $_ : "$directory/$_" } map { s/^--mount=//r } @words), $directory);
+    my %sockets = map { demo_socket($_) } @points, @paths;
+    %sockets = sockets() if !%sockets;
     if (!@points) {
-        for my $path ((map { m{^/} ? $_ : "$directory/$_" } @words), $directory, '/etc/pve') {
+        for my $path (@paths, '/etc/pve') {
             push @points, grep { index("$path/", "$_/") == 0 } sort keys %sockets;
         }
         push @points, sort keys %sockets;

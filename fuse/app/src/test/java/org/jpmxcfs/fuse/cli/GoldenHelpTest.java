@@ -37,13 +37,14 @@ class GoldenHelpTest {
     /** The page describes these once, where the help repeats them for each command. */
     private static final String COMMON_OPTIONS =
             """
-                  [MOUNTPOINT]         Directory of the mount (default: /etc/pve).
-                  --mount=MOUNTPOINT   Where the tree is mounted (default: the mount of the
-                                         running daemon, or /etc/pve).
+                  [MOUNTPOINT]         The same as --mount.
+                  --mount=MOUNTPOINT   Mount point of the node (default: this machine's
+                                         node, or the only mount).
                   --data-dir=DIR       Directory of database and journal (default: that of
                                          the mount you are in, or of the only one, else
                                          /var/lib/pve-cluster).
-                  --node=NAME          Name of this node (default: host name up to the
+                  --node=NAME          Name of this node (default: the name stored in the
+                                         data directory, else the host name up to the
                                          first dot).
                   --dry-run            Show what would change, and change nothing.
                   --yes                Do not ask.

@@ -27,8 +27,8 @@ class OptionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "history --superseded, --json --data-dir",
-        "history --fast-export, --since --exclude --with-private --all --data-dir",
+        "history --superseded, --json --data-dir --mount",
+        "history --fast-export, --since --exclude --with-private --all --data-dir --mount",
         "try --status, --json --mount",
         "try --cancel, --json --mount",
         "node restore none.cms --into=none, --key --passphrase-file --yes --json"

@@ -16,8 +16,8 @@ import org.jpmxcfs.fuse.cli.hosted.HostedRun;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
 public final class CheckCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration SEARCH_TIME_MAX = Duration.ofSeconds(10);
 
-    @Mixin private MountPointOption mountPoint;
+    @Mixin private NodeMountOption mountPoint;
 
     @Option(
             names = "--fix",

@@ -8,7 +8,7 @@ import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
         },
         footer = "  jpmxcfs health /etc/pve --json")
 public final class HealthCommand extends PrintingCommand implements ReadingCommand {
-    @Mixin private MountPointOption mountPoint;
+    @Mixin private NodeMountOption mountPoint;
     @Mixin private DataDirOption dataDir;
     @Mixin private JsonOption json;
 
@@ -49,8 +49,8 @@ public final class HealthCommand extends PrintingCommand implements ReadingComma
     }
 
     private Health health() {
-        Path point = mountPoint.orOfNode();
         try {
+            Path point = mountPoint.path();
             return LiveMount.unlessBlocked(point, () -> healthOf(LiveMount.at(point)));
         } catch (UserException failed) {
             Level level = LiveMount.isDenied(failed) ? Level.UNKNOWN : Level.CRITICAL;

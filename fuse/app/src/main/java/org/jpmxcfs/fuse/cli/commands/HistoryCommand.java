@@ -176,7 +176,7 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
     @Override
     protected void run() throws IOException {
         if (ofSuperseded) {
-            requireAlone("--superseded", "--json", "--data-dir");
+            requireAlone("--superseded", "--json", "--data-dir", "--mount");
             listSuperseded();
         } else if (forGit) {
             requireAlone(
@@ -185,7 +185,8 @@ public final class HistoryCommand extends PrintingCommand implements ReadingComm
                     "--exclude",
                     "--with-private",
                     "--all",
-                    "--data-dir");
+                    "--data-dir",
+                    "--mount");
             exportForGit();
         } else {
             listChanges();

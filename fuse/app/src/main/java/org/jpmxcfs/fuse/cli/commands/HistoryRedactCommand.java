@@ -17,6 +17,7 @@ import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
 import org.jpmxcfs.fuse.cli.options.SavedText;
+import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -86,6 +87,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
     @Option(names = "--dry-run", description = "Only show what would be removed.")
     private boolean isDryRun;
 
+    @Mixin private TreeMountOption mountOption;
     @Mixin private YesOption yes;
     @Mixin private JsonOption json;
 
@@ -96,7 +98,7 @@ public final class HistoryRedactCommand extends PrintingCommand {
         }
         String text = textFile == null ? "" : text();
         TreePath treePath = TreePath.of(path);
-        LiveMount mount = treePath.mount() == null ? LiveMount.atOrDefault(null) : treePath.mount();
+        LiveMount mount = mountOption.findFor(treePath);
         if (at != null) {
             at = NodeHistory.resolve(mount.data(), reading(), at);
         }

@@ -177,7 +177,7 @@ public final class LogCommand extends PrintingCommand implements ReadingCommand 
     }
 
     private void add(DataDirectory data) throws IOException {
-        requireAlone("--add", "--priority", "--data-dir");
+        requireAlone("--add", "--priority", "--data-dir", "--mount");
         if (added.isBlank()) {
             throw misuse("--add needs a text");
         }

@@ -12,7 +12,6 @@ import org.jpmxcfs.fuse.cli.options.ApiOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
 import org.jpmxcfs.fuse.cli.options.NodeHistory;
-import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.options.YesOption;
 import org.jpmxcfs.fuse.cli.text.HistoryOutput;
@@ -105,7 +104,6 @@ public final class RestoreCommand extends PrintingCommand {
 
     @Mixin private YesOption yes;
     @Mixin private ApiOption api;
-    @Mixin private TreeMountOption mount;
     @Mixin private JsonOption json;
 
     /** What is restored, for programs. */
@@ -139,8 +137,7 @@ public final class RestoreCommand extends PrintingCommand {
             copy(given);
             return;
         }
-        TreePath treePath =
-                given.mount() == null ? new TreePath(given.name(), mount.find()) : given;
+        TreePath treePath = new TreePath(given.name(), dataDir.targetFor(given));
         if (undone != null) {
             undo(treePath);
         } else if (at != null) {

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.Terminal;
@@ -25,21 +26,19 @@ import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "status",
-        description = "Show the status of a mount and its daemon, or list all mounts.",
+        description = {
+            "Show the status of a mount and its daemon, or list all mounts.",
+            "Without MOUNTPOINT or --mount, it lists all mounts of this machine."
+        },
         footer = {"  jpmxcfs status", "  jpmxcfs status /mnt/pve --watch"})
 public final class StatusCommand extends PrintingCommand implements ReadingCommand {
     private static final Duration LOOK_AGAIN_AFTER = Duration.ofSeconds(2);
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
-    @Parameters(
-            paramLabel = "MOUNTPOINT",
-            arity = "0..1",
-            description = "Directory of the mount (default: all mounts of this machine).")
-    private Path mountPoint;
+    @Mixin private NodeMountOption mountPoint;
 
     @Option(names = "--watch", description = "Repeat every two seconds, until interrupted.")
     private boolean isWatched;
@@ -76,10 +75,10 @@ public final class StatusCommand extends PrintingCommand implements ReadingComma
     }
 
     private void show() throws UserException {
-        if (mountPoint == null) {
+        if (mountPoint.given().isEmpty()) {
             list(LiveMount.all(), json.isWanted(), out);
         } else {
-            show(LiveMount.atOrDefault(mountPoint).status(), json.isWanted(), out);
+            show(mountPoint.find().status(), json.isWanted(), out);
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.NodeDirOption;
-import org.jpmxcfs.fuse.cli.options.TreeMountOption;
+import org.jpmxcfs.fuse.cli.options.TreePath;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.data.StrayFiles;
@@ -71,12 +71,11 @@ public final class StrayCommand extends CommandGroup {
             footer = "  jpmxcfs stray take 2026-11-22T150405Z")
     void take(
             @Mixin FindOption find,
-            @Mixin TreeMountOption mount,
             @Option(names = "--overwrite", description = "Replace files that differ.")
                     boolean isOverwriting,
             @Mixin JsonOption json)
             throws IOException {
-        SharedFiles tree = mount.find().files();
+        SharedFiles tree = find.dataDir.targetFor(TreePath.of("/")).files();
         int left = 0;
         int special = 0; // among those
         for (Path file : find.files()) {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import jnr.constants.platform.Errno;
 import org.jpmxcfs.fuse.author.Processes;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirLock;
@@ -35,7 +35,7 @@ public final class UmountCommand extends PrintingCommand {
     private static final Duration STOP_BY_ITSELF_WITHIN = Duration.ofSeconds(1);
     private static final Duration STOP_WITHIN = Duration.ofMinutes(10);
 
-    @Mixin private MountPointOption mountPoint;
+    @Mixin private NodeMountOption mountPoint;
 
     @Option(
             names = "--lazy",
@@ -44,7 +44,7 @@ public final class UmountCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        Path path = mountPoint.orOfNode();
+        Path path = mountPoint.path();
         boolean isMissing = !MountPoints.isOurs(path) && Files.notExists(path);
         if (isMissing || isOfAnotherKind(path)) {
             // A witness has no mount, and commands find it at this path, which need not exist.

@@ -135,7 +135,7 @@ public final class UndoCommand extends PrintingCommand {
         }
         Optional<String> named = path.or(() -> word.filter(any -> change.isEmpty()));
         TreePath treePath = named.isPresent() ? TreePath.of(named.get()) : new TreePath("", null);
-        LiveMount mount = treePath.mount() == null ? mountOption.find() : treePath.mount();
+        LiveMount mount = mountOption.findFor(treePath);
         RestorationTarget target = api.target(mount);
         UndoOptions options =
                 new UndoOptions(isForced).withSettings(settings).withCascade(cascades);

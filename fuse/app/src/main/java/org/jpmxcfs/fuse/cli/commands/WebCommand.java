@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.options.TreeMountOption;
 import org.jpmxcfs.fuse.cli.text.CommandGroup;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -18,6 +18,7 @@ import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.http.access.AccessTokens;
 import org.jpmxcfs.fuse.http.access.OpenSecrets;
 import org.jpmxcfs.fuse.http.access.Secret;
+import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.log.util.UserException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
         subcommands = WebCommand.TokenCommand.class,
         footer = {"  jpmxcfs web", "  jpmxcfs web token add backup --read-only"})
 public final class WebCommand extends PrintingCommand {
-    @Mixin private MountPointOption mountPoint;
+    @Mixin private NodeMountOption mountPoint;
     @Mixin private JsonOption json;
 
     private record Login(String url, long validSeconds) {}
@@ -55,6 +56,11 @@ public final class WebCommand extends PrintingCommand {
     private static String loginLink(Path mountPoint) throws IOException {
         LiveMount mount = LiveMount.at(mountPoint);
         if (mount.status().web() == null) {
+            if (DemoDirectory.ofMount(mountPoint).isPresent()) {
+                throw new UserException(
+                        mountPoint
+                                + ": a demo serves no web UI; see the option --web in 'jpmxcfs mount --help'");
+            }
             throw new UserException(
                     "%s: its daemon serves no web UI; run %s"
                             .formatted(mountPoint, mount.commands().restartWith("--web")));

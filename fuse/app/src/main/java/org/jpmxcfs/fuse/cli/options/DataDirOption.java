@@ -31,6 +31,10 @@ public final class DataDirOption {
         return directory(path);
     }
 
+    boolean isGiven() {
+        return path != null;
+    }
+
     public DataDirectory orOfMount() throws UserException {
         return find(path);
     }

@@ -23,7 +23,9 @@ import org.jpmxcfs.fuse.files.SharedFiles;
 import org.jpmxcfs.fuse.health.Health;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.fuse.machine.DaemonWait;
+import org.jpmxcfs.fuse.machine.DemoDirectory;
 import org.jpmxcfs.fuse.machine.MountPoints;
+import org.jpmxcfs.fuse.machine.ShellWord;
 import org.jpmxcfs.fuse.machine.systemd.ServiceUnit;
 import org.jpmxcfs.fuse.machine.systemd.Systemctl;
 import org.jpmxcfs.fuse.node.NodeConfig;
@@ -50,7 +52,9 @@ public record LiveMount(Path point, NodeStatus status) {
         /** The mount at the system's mount point, otherwise the only one apart from past states. */
         public Optional<LiveMount> main() {
             List<LiveMount> present =
-                    live.stream().filter(mount -> !mount.status.isPast()).toList();
+                    live.stream()
+                            .filter(mount -> !mount.status.isPast() && !isOfDemo(mount.point))
+                            .toList();
             return live.stream()
                     .filter(mount -> mount.point.equals(NodeConfig.Mount.POINT_OF_SYSTEM))
                     .findFirst()
@@ -91,7 +95,86 @@ public record LiveMount(Path point, NodeStatus status) {
             around =
                     DataDirLock.mountPoint(DataDirectory.OBSERVED).filter(DaemonSockets::hasDaemon);
         }
-        return around.isPresent() ? Optional.of(at(around.get())) : only(all());
+        return around.isPresent() ? Optional.of(at(around.get())) : only(candidates());
+    }
+
+    /** The mounts that can be a default. A demo's are none, even if only one is left. */
+    private static All candidates() throws UserException {
+        List<Path> points = points();
+        List<Path> others = points.stream().filter(point -> !isOfDemo(point)).toList();
+        if (others.isEmpty() && !points.isEmpty() && !hasOwnNode()) {
+            throw ambiguity(points);
+        }
+        return all(others);
+    }
+
+    /**
+     * The mount point for a command that monitors, stops or reconfigures a node, if none is given.
+     * On a machine with a node of its own, a mounted copy never stands in for that node.
+     */
+    static Path defaultNode() throws UserException {
+        Path system = NodeConfig.Mount.POINT_OF_SYSTEM;
+        Optional<Path> demo = enclosingDemoMount();
+        if (demo.isPresent() || MountPoints.isMounted(system)) {
+            return demo.orElse(system);
+        }
+        if (hasOwnNode()) {
+            return DataDirLock.mountPoint(DataDirectory.OF_SYSTEM).orElse(system);
+        }
+        Optional<Path> around =
+                MountPoints.above(HostedRun.workingDirectory()).filter(MountPoints::isOurs);
+        if (around.isPresent()) {
+            return around.get();
+        }
+        // Dead mounts count, too: the survivor of several nodes is not the only one.
+        List<Path> points = points();
+        if (points.size() == 1 && !isOfDemo(points.get(0))) {
+            return points.get(0);
+        }
+        All mounts = candidates();
+        Optional<LiveMount> only = only(mounts);
+        if (!mounts.dead().isEmpty()) {
+            throw ambiguity(points);
+        }
+        return only.map(LiveMount::point).orElse(system);
+    }
+
+    /** Whether this machine is set up as a node, which may be stopped. */
+    private static boolean hasOwnNode() {
+        return Files.exists(DataDirectory.OF_SYSTEM.journal())
+                || Files.exists(DataDirectory.OF_SYSTEM.database())
+                || Files.exists(DataDirectory.OBSERVED.path())
+                || ServiceUnit.hasPmxcfs(Path.of("/"))
+                || ServiceUnit.isInPlaceOfPmxcfs()
+                || DaemonSockets.hasDaemon(NodeConfig.Mount.POINT_OF_SYSTEM);
+    }
+
+    /** The mount of a demo that contains the working directory. */
+    static Optional<Path> enclosingDemoMount() {
+        return MountPoints.above(HostedRun.workingDirectory()).filter(LiveMount::isOfDemo);
+    }
+
+    private static boolean isOfDemo(Path point) {
+        return DemoDirectory.ofMount(point).isPresent();
+    }
+
+    private static UserException ambiguity(List<Path> points) {
+        return new UserException(
+                "no node is the default among the mounts %s; choose one, as with --mount=%s"
+                        .formatted(
+                                String.join(
+                                        ", ",
+                                        points.stream().map(Path::toString).sorted().toList()),
+                                ShellWord.of(points.get(0))));
+    }
+
+    /** Refuses a {@code --data-dir} that contradicts {@code --mount}. */
+    void requireData(DataDirectory given) throws UserException {
+        if (!MountPoints.resolved(given.path()).equals(MountPoints.resolved(data().path()))) {
+            throw new UserException(
+                    "the mount %s has its data in %s, not in %s; give either --mount or --data-dir"
+                            .formatted(point, data(), given));
+        }
     }
 
     /** Whether this machine has the history of an observer, and none of a node. */
@@ -131,7 +214,7 @@ public record LiveMount(Path point, NodeStatus status) {
         }
         if (!mounts.silent().isEmpty()) {
             throw new UserException(
-                    "%s: its daemon does not answer in time; choose a node with --data-dir"
+                    "%s: its daemon does not answer in time; choose a node with --mount or --data-dir"
                             .formatted(mounts.silent().get(0)));
         }
         // A past state is mounted beside the live one, from the same directory.
@@ -140,16 +223,17 @@ public record LiveMount(Path point, NodeStatus status) {
                 .filter(mount -> !mount.status.isPast())
                 .forEach(mount -> byDataDir.put(mount.status.daemon().dataDir(), mount));
         if (byDataDir.size() > 1) {
-            throw new UserException(
-                    "several daemons are at work, with data in %s: choose one with --data-dir"
-                            .formatted(String.join(", ", byDataDir.keySet())));
+            throw ambiguity(byDataDir.values().stream().map(LiveMount::point).toList());
         }
         return byDataDir.values().stream().findFirst();
     }
 
     /** Finds all mounts, and the daemon of the system without one, and asks them. */
     public static All all() throws UserException {
-        All all = new All();
+        return all(points());
+    }
+
+    private static List<Path> points() throws UserException {
         List<Path> points;
         try {
             points = new ArrayList<>(MountPoints.ours());
@@ -160,6 +244,11 @@ public record LiveMount(Path point, NodeStatus status) {
         if (!points.contains(usual) && DaemonSockets.hasDaemon(usual)) {
             points.add(usual); // a witness or standby
         }
+        return points;
+    }
+
+    private static All all(List<Path> points) {
+        All all = new All();
         for (Path point : points) {
             try {
                 LiveMount mount = at(point);

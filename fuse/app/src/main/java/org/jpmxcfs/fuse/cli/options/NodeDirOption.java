@@ -5,6 +5,7 @@ import org.jpmxcfs.fuse.data.DataDirLock;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.machine.DaemonSockets;
 import org.jpmxcfs.log.util.UserException;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The data directory that a command looks into: by default that of a mount. */
@@ -19,13 +20,34 @@ public final class NodeDirOption {
                             + ").")
     private Path path; // null when it was not given
 
+    @Mixin private TreeMountOption mount;
+
     private DataDirectory found; // null before the first call of find()
 
     public DataDirectory find() throws UserException {
         if (found == null) {
-            found = DataDirOption.find(path);
+            found = mount.given().isPresent() ? ofGivenMount() : DataDirOption.find(path);
         }
         return found;
+    }
+
+    private DataDirectory ofGivenMount() throws UserException {
+        LiveMount live = mount.find();
+        if (path != null) {
+            live.requireData(DataDirOption.find(path));
+        }
+        return live.data();
+    }
+
+    /**
+     * The mount that a command writes to. From here on, {@code --data-dir} may name another node's
+     * directory as the source.
+     */
+    public LiveMount targetFor(TreePath about) throws UserException {
+        if (path != null) {
+            found = DataDirOption.find(path);
+        }
+        return mount.findFor(about);
     }
 
     public DataDirectory withJournal() throws UserException {
@@ -35,7 +57,7 @@ public final class NodeDirOption {
     /** The directory with the history of a path, which may lie in a mount. */
     public DataDirectory withJournalOf(TreePath about) throws UserException {
         return path == null && about.mount() != null
-                ? DataDirOption.requireJournal(about.mount().data())
+                ? DataDirOption.requireJournal(mount.findFor(about).data())
                 : withJournal();
     }
 

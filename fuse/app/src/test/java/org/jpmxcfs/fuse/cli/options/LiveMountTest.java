@@ -41,7 +41,7 @@ class LiveMountTest {
         UserException asked = assertThrows(UserException.class, () -> LiveMount.only(mounts));
 
         // then
-        assertTrue(asked.getMessage().contains("/srv/a, /srv/b: choose one with --data-dir"));
+        assertTrue(asked.getMessage().contains("/mnt/a, /mnt/b; choose one, as with --mount="));
     }
 
     /** It may be the one that is meant. */

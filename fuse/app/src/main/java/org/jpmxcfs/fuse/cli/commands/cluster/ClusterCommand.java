@@ -13,7 +13,7 @@ import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.ListenOptions;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.options.YesOption;
@@ -24,6 +24,7 @@ import org.jpmxcfs.fuse.cluster.membership.ClusterFiles;
 import org.jpmxcfs.fuse.cluster.membership.ClusterIdentity;
 import org.jpmxcfs.fuse.cluster.membership.MembershipFile;
 import org.jpmxcfs.fuse.cluster.membership.PlannedInvitation;
+import org.jpmxcfs.fuse.cluster.membership.Token;
 import org.jpmxcfs.fuse.cluster.separation.NodeSeparation;
 import org.jpmxcfs.fuse.cluster.stopped.ForcedNewCluster;
 import org.jpmxcfs.fuse.cluster.stopped.NewCluster;
@@ -31,6 +32,8 @@ import org.jpmxcfs.fuse.control.Request;
 import org.jpmxcfs.fuse.data.DaemonCommands;
 import org.jpmxcfs.fuse.data.DataDirectory;
 import org.jpmxcfs.fuse.data.NodeState;
+import org.jpmxcfs.fuse.machine.ShellWord;
+import org.jpmxcfs.fuse.status.OrderStatus;
 import org.jpmxcfs.log.model.Member;
 import org.jpmxcfs.log.model.Member.Kind;
 import org.jpmxcfs.log.util.FileTree;
@@ -97,7 +100,7 @@ public final class ClusterCommand extends CommandGroup {
             @Mixin NodeNameOption node,
             @Mixin JsonOption json)
             throws IOException {
-        String nodeName = node.name();
+        String nodeName = node.orStoredIn(dataDir.directory());
         Optional<String> listenOn = listen.listenAddress();
         List<String> addresses = listen.requireAddressesOf(nodeName);
         List<String> further = addresses.subList(1, addresses.size());
@@ -106,6 +109,7 @@ public final class ClusterCommand extends CommandGroup {
                 data -> {
                     requireNoMember(data);
                     NewCluster.ofStoppedNode(data, self, further, false, name, err()::println);
+                    NodeNameOption.store(data, nodeName);
                     if (listenOn.isPresent()) {
                         ClusterFiles.in(data).listenOn(listenOn.get());
                     }
@@ -118,18 +122,21 @@ public final class ClusterCommand extends CommandGroup {
                                         name,
                                         String.join(" and ", addresses),
                                         self.port()));
+        DaemonCommands commands = DaemonCommands.of(dataDir.directory());
         json.text()
                 .printf(
-                        "start it with %s, then invite others with 'jpmxcfs cluster invite NODE'%n",
-                        DaemonCommands.of(dataDir.directory()).start());
+                        "start it with %s, then invite others with 'jpmxcfs cluster invite NODE%s'%n",
+                        commands.start(), commands.mountOption());
         json.print(new Created(name, nodeName, addresses, self.port()));
     }
 
     static void requireNoMember(DataDirectory data) throws IOException {
         if (NodeState.isMember(data)) {
             throw new UserException(
-                    "this node is in cluster %s already; take it out first with 'jpmxcfs cluster leave --to-local'"
-                            .formatted(ClusterFiles.in(data).load().clusterName()));
+                    "this node is in cluster %s already; take it out first with 'jpmxcfs cluster leave --to-local%s'"
+                            .formatted(
+                                    ClusterFiles.in(data).load().clusterName(),
+                                    DaemonCommands.of(data).dataDirOption()));
         }
     }
 
@@ -154,7 +161,7 @@ public final class ClusterCommand extends CommandGroup {
         @Parameters(index = "0", paramLabel = "NODE", description = "Name of the new node.")
         private String node;
 
-        @Mixin private MountPointOption mountPoint;
+        @Mixin private NodeMountOption mountPoint;
 
         @Option(
                 names = "--valid",
@@ -206,7 +213,9 @@ public final class ClusterCommand extends CommandGroup {
             if (!isPrinted) {
                 createPrivate(OutputFile.of(file));
             }
-            String token = invitation.open(valid).toText();
+            Token opened = invitation.open(valid);
+            String token = opened.toText();
+            String options = joinOptions(live, opened);
             if (!isPrinted) {
                 Files.writeString(file, token + "\n");
                 json.print(new Invited(node, valid.toSeconds(), null, file.toString()));
@@ -222,10 +231,29 @@ public final class ClusterCommand extends CommandGroup {
                                     Facts.duration(valid.toSeconds()),
                                     node,
                                     isPrinted
-                                            ? "TOKEN, with the %s above as TOKEN"
-                                                    .formatted(json.isWanted() ? "token" : "line")
-                                            : "--token-file=FILE, with a copy of " + file));
+                                            ? "TOKEN%s, with the %s above as TOKEN"
+                                                    .formatted(
+                                                            options,
+                                                            json.isWanted() ? "token" : "line")
+                                            : "--token-file=FILE%s, with a copy of %s"
+                                                    .formatted(options, file)));
             invitation.warning().ifPresent(err::println);
+        }
+
+        /**
+         * A node that joins over loopback shares the machine, so it needs its own data and port.
+         */
+        private String joinOptions(LiveMount live, Token token) throws IOException {
+            if (!token.address().matches("127[.][0-9.]+|::1|localhost")) {
+                return "";
+            }
+            List<Integer> ports =
+                    live.status().order().members().stream().map(OrderStatus.Member::port).toList();
+            return " --data-dir=%s --address=%s --port=%d"
+                    .formatted(
+                            ShellWord.of(live.data().path().resolveSibling(node + "-data")),
+                            token.address(),
+                            LoopbackPort.free(ports));
         }
 
         private static void createPrivate(Path file) throws IOException {
@@ -251,7 +279,7 @@ public final class ClusterCommand extends CommandGroup {
             footer = "  jpmxcfs cluster remove node4")
     void remove(
             @Parameters(paramLabel = "NODE", description = "Name of the node.") String node,
-            @Mixin MountPointOption mountPoint,
+            @Mixin NodeMountOption mountPoint,
             @Mixin JsonOption json)
             throws IOException {
         Path mount = mountPoint.path();
@@ -315,7 +343,7 @@ public final class ClusterCommand extends CommandGroup {
                         + "changes wait briefly, and none is lost. Stopping the node does the same."
             },
             footer = "  jpmxcfs cluster move-leader /etc/pve")
-    void moveLeader(@Mixin MountPointOption mountPoint, @Mixin JsonOption json)
+    void moveLeader(@Mixin NodeMountOption mountPoint, @Mixin JsonOption json)
             throws UserException {
         LiveMount mount = LiveMount.served(mountPoint.path());
         mount.ask(new Request.MoveLeader());

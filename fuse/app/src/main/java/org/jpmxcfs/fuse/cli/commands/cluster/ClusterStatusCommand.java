@@ -9,7 +9,7 @@ import java.util.List;
 import org.jpmxcfs.fuse.cli.hosted.ReadingCommand;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.control.Request;
@@ -50,7 +50,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
 
     private record LinkRow(String name, int link, String address, String state) {}
 
-    @Mixin private MountPointOption mountPoint;
+    @Mixin private NodeMountOption mountPoint;
     @Mixin private JsonOption json;
 
     @Option(

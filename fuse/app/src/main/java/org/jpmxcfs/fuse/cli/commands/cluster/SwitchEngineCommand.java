@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jpmxcfs.fuse.cli.options.Converters;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.text.Facts;
 import org.jpmxcfs.fuse.cli.text.PrintingCommand;
 import org.jpmxcfs.fuse.cli.text.ProgressLine;
@@ -92,7 +92,7 @@ final class SwitchEngineCommand extends PrintingCommand {
             description = "Engine that is to order changes: corosync or raft.")
     private Engine target;
 
-    @Mixin private MountPointOption mountPoint;
+    @Mixin private NodeMountOption mountPoint;
 
     @Option(
             names = "--dry-run",

@@ -18,10 +18,10 @@ import org.jpmxcfs.fuse.backup.NodeFiles;
 import org.jpmxcfs.fuse.backup.RestorePlan;
 import org.jpmxcfs.fuse.backup.RestorePlan.FileChange;
 import org.jpmxcfs.fuse.cli.options.ArchiveOption;
-import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.JsonOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
-import org.jpmxcfs.fuse.cli.options.MountPointOption;
+import org.jpmxcfs.fuse.cli.options.MachineNodeOption;
+import org.jpmxcfs.fuse.cli.options.NodeMountOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.PlanOptions;
 import org.jpmxcfs.fuse.cli.options.RootOption;
@@ -135,7 +135,7 @@ public final class NodeCommand extends CommandGroup {
     void separate(
             @Mixin AcceptOption accepted,
             @Mixin PlanOptions options,
-            @Mixin DataDirOption dataDir,
+            @Mixin MachineNodeOption dataDir,
             @Mixin NodeNameOption node)
             throws IOException {
         DataDirectory data = dataDir.directory();
@@ -209,7 +209,7 @@ public final class NodeCommand extends CommandGroup {
     void remove(
             @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
                     String node,
-            @Mixin MountPointOption mountPoint,
+            @Mixin NodeMountOption mountPoint,
             @Mixin AcceptOption accepted,
             @Mixin PlanOptions options)
             throws IOException {

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.MachineNodeOption;
 import org.jpmxcfs.fuse.cli.options.NodeNameOption;
 import org.jpmxcfs.fuse.cli.options.PlanOptions;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -50,7 +50,7 @@ final class NodeRenameCommand extends PrintingCommand {
     private String to;
 
     @Mixin private PlanOptions options;
-    @Mixin private DataDirOption dataDir;
+    @Mixin private MachineNodeOption dataDir;
 
     @Override
     protected void run() throws IOException {
@@ -164,6 +164,9 @@ final class NodeRenameCommand extends PrintingCommand {
                     if (shared.isEmpty()) {
                         rename.changeStoppedTree();
                     }
+                    if (NodeNameOption.storedIn(data).isPresent()) {
+                        NodeNameOption.store(data, to);
+                    }
                     rename.changeMachine();
                     // With --node, a node has another name than its machine.
                     if (options.root().equals(Path.of("/"))
@@ -178,7 +181,11 @@ final class NodeRenameCommand extends PrintingCommand {
         if (!services.areManaged()) {
             err.println(
                     shared.isPresent()
-                            ? "it has its new name after " + DaemonCommands.of(data).restart()
+                            ? "it has its new name after "
+                                    + mount(data)
+                                            .map(LiveMount::commands)
+                                            .orElse(DaemonCommands.of(data))
+                                            .restart()
                             : "start it with " + DaemonCommands.of(data).start());
         }
     }

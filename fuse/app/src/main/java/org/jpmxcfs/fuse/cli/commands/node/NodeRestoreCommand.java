@@ -22,6 +22,7 @@ import org.jpmxcfs.fuse.cli.commands.service.NodeSwitch;
 import org.jpmxcfs.fuse.cli.options.ArchiveOption;
 import org.jpmxcfs.fuse.cli.options.DataDirOption;
 import org.jpmxcfs.fuse.cli.options.LiveMount;
+import org.jpmxcfs.fuse.cli.options.MachineNodeOption;
 import org.jpmxcfs.fuse.cli.options.OutputFile;
 import org.jpmxcfs.fuse.cli.options.PlanOptions;
 import org.jpmxcfs.fuse.cli.text.Facts;
@@ -119,7 +120,7 @@ final class NodeRestoreCommand extends PrintingCommand {
                     "--new-cluster: a cluster's name has up to %d letters, digits and hyphens"
                             .formatted(CorosyncConf.CLUSTER_NAME_MAX));
         }
-        DataDirectory data = dataDir.directory();
+        DataDirectory data = MachineNodeOption.requireNoDemo(dataDir.directory());
         try (PrivateDirectory content = PrivateDirectory.in(data.path());
                 ArchiveReader reader = archive.open()) {
             reader.copyTo(content.path());
