@@ -121,7 +121,7 @@ install_missing() {
     local missing=()
     find_java javac || missing+=('to build and run|openjdk-17-jdk-headless|openjdk-21-jdk-headless|default-jdk-headless')
     command -v mvn >/dev/null || missing+=('to build|maven')
-    if [[ ${1:-} == mount ]]; then
+    if [[ ${1:-} == mount || ${*:1:2} == 'cluster demo' ]]; then
         has_library libfuse.so.2 || missing+=('to mount|libfuse2t64|libfuse2')
     elif [[ ${1:-} == package && -e $root/.git ]]; then
         command -v git >/dev/null || missing+=('to name the version|git')

@@ -50,6 +50,7 @@ import picocli.CommandLine.Parameters;
         name = "cluster",
         description = "Create a cluster of nodes with the same tree, and change its members.",
         subcommands = {
+            ClusterDemoCommand.class,
             ClusterCommand.Invite.class,
             ClusterJoinCommand.class,
             ClusterStatusCommand.class,
