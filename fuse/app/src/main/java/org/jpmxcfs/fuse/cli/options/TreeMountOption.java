@@ -24,6 +24,11 @@ public final class TreeMountOption {
         return LiveMount.atOrDefault(point);
     }
 
+    /** The mount that was named; otherwise {@link LiveMount#defaultNode}. */
+    public LiveMount findNode() throws UserException {
+        return point == null ? LiveMount.at(LiveMount.defaultNode()) : find();
+    }
+
     /** The mount that holds a path. The path and the option must not name different nodes. */
     public LiveMount findFor(TreePath path) throws UserException {
         if (path.mount() == null) {

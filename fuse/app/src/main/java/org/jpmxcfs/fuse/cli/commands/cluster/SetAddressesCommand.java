@@ -41,7 +41,7 @@ final class SetAddressesCommand extends PrintingCommand {
             arity = "1..*",
             description =
                     "A member and its new IP address or host name. Commas separate the addresses of"
-                            + " links 0, 1 and so on; an empty one stays as it is.")
+                            + " links 0, 1 and so on; an empty address leaves its link unchanged.")
     private Map<String, String> addresses;
 
     @Option(
@@ -59,7 +59,7 @@ final class SetAddressesCommand extends PrintingCommand {
 
     @Override
     protected void run() throws IOException {
-        LiveMount mount = mountOption.find();
+        LiveMount mount = mountOption.findNode();
         boolean hasMount =
                 mount.status().order().members().stream()
                         .noneMatch(member -> member.self() && member.kind() != null);
