@@ -21,6 +21,11 @@ log_line() {
     send_ipc log "$1" pvedaemon "$2"
 }
 
+# For preparations: waits until the mount $1 accepts writes. On a busy machine an election can outlast one write.
+await_writable() {
+    until touch "$1/probe" && rm "$1/probe"; do sleep 0.1; done 2>/dev/null
+}
+
 # For preparations: makes the service look installed.
 install_service() {
     mkdir -p /etc/systemd/system

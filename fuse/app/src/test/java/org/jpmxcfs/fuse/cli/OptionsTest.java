@@ -84,6 +84,24 @@ class OptionsTest {
                 checked::toString);
     }
 
+    @Test
+    void shouldAcceptAMountInEachCommandForARunningNode() {
+        List<String> without =
+                all(commandLine().getCommandSpec()).stream()
+                        .filter(command -> command.subcommands().isEmpty())
+                        .filter(command -> command.findOption("--mount") == null)
+                        .map(command -> command.qualifiedName(" ").replace("jpmxcfs ", ""))
+                        .sorted()
+                        .toList();
+
+        // These start a node, need a stopped one, or act on the machine or on a file.
+        assertEquals(
+                "cluster create, cluster demo, cluster join, cluster leave, cluster recover,"
+                        + " db edit, db import, journal repair, mount, node restore, node show,"
+                        + " observe, package, service install, service status, service uninstall, test",
+                String.join(", ", without));
+    }
+
     private static int requireReason(List<String> words, OptionSpec option, String reason) {
         List<String> args = new ArrayList<>(words);
         args.add(option.longestName() + (option.arity().max() == 0 ? "" : "=" + value(option)));
