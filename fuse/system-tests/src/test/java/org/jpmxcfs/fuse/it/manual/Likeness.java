@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 enum Likeness {
     /**
      * Ignores what differs between runs: times, durations, sizes, hashes, tokens, versions, names
-     * and numbers of changes.
+     * and numbers of changes, and the leader of a demo.
      */
     ONE_MACHINE(""),
     /** Ignores all numbers too: elections and retries decide which entry gets which index. */
@@ -25,6 +25,7 @@ enum Likeness {
                     + "|\\b(\\d[\\d,.]* ?([nµm]?s|min|h|d|B|bytes?|[kKMGT]i?B|%)(?!\\w) ?)+"
                     + ("|(\\b\\d+ \\(?)?" + ChangeNames.PATTERN)
                     + "|(undo of |--at=|[Ee]ntries (up|1) to |as of entry |--known=)\\d+"
+                    + "|node\\d is the leader"
                     + "|\\b(pid|process|process id) \\d+|\\[\\d+]"
                     + "|\\b[0-9a-f]{8}-[0-9a-f-]{27}"
                     + "|\\b(?=[a-f]*\\d)[0-9a-f]{7,}\\b";

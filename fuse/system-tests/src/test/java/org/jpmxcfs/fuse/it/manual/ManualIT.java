@@ -46,21 +46,22 @@ class ManualIT {
     @Test
     @Tag("short")
     void shouldPrintWhatTheReadmeShows() throws IOException {
-        // A benchmark would rebuild the program under test; .ci/run runs it after the tests.
-        List<Example> examples =
-                Example.allOf(Pages.README).stream()
-                        .filter(example -> !example.command().startsWith("bench/run "))
-                        .toList();
-
-        typeAndCompare(Pages.README, examples, Likeness.ONE_MACHINE);
+        typeAndCompare(Pages.README, withoutBenchmarks(Pages.README), Likeness.ONE_MACHINE);
     }
 
     @ParameterizedTest
     @MethodSource("pagesWithExamples")
     void shouldPrintWhatThePageShows(Path page) throws IOException {
-        List<Example> examples = Example.allOf(page);
+        List<Example> examples = withoutBenchmarks(page);
         boolean isCluster = examples.stream().map(Example::machine).distinct().count() > 1;
         typeAndCompare(page, examples, isCluster ? Likeness.CLUSTER : Likeness.ONE_MACHINE);
+    }
+
+    /** A benchmark would rebuild the program under test; .ci/run runs it after the tests. */
+    private static List<Example> withoutBenchmarks(Path page) throws IOException {
+        return Example.allOf(page).stream()
+                .filter(example -> !example.command().startsWith("bench/run "))
+                .toList();
     }
 
     private void typeAndCompare(Path page, List<Example> examples, Likeness likeness)

@@ -17,7 +17,7 @@ final class Pages {
 
     /** Whether a page belongs to part I of the guide, whose reader has pmxcfs and an observer. */
     static boolean isForObserver(Path page) {
-        return page.getFileName().toString().matches("(0\\d|1[01])-.*");
+        return page.getFileName().toString().matches("(0[1-9]|1[01])-.*");
     }
 
     /** All pages below {@code docs}. */

@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+
+before() { [[ $1 != "echo 'console: "* ]] || await_writable /tmp/tour/node2; }
