@@ -65,11 +65,12 @@ class ClusterCommandTest {
 
         // when / then
         assertRefused(
-                "this node is in cluster home already; take it out first with 'jpmxcfs cluster"
-                        + " leave --to-local'",
+                "this node is in cluster home already; first leave that cluster with 'jpmxcfs cluster leave --to-local --data-dir=",
                 create("other"));
         Files.move(dir.resolve("cluster"), dir.resolve("gone"));
-        assertRefused("the tree has a corosync.conf, so it is that of a cluster;", create("other"));
+        assertRefused(
+                "the tree has a corosync.conf, so this node belongs to a cluster;",
+                create("other"));
     }
 
     @Test
@@ -370,12 +371,21 @@ class ClusterCommandTest {
         // when / then
         assertRefused("the token is incomplete", cluster("join", "abc", "--node=node2"));
         assertRefused(
-                "the token is for node node2 and this is node3: rename this host, or give"
+                "the token is for node node2, but this node is named node3; run the command on the invited machine, or give"
                         + " --node=node2",
                 cluster("join", token, "--node=node3"));
         CommandRun unreachable = cluster("join", token, "--node=node2");
         assertRefused("127.0.0.1", unreachable);
         assertFalse(NodeState.isMember(new DataDirectory(dir)));
+    }
+
+    @Test
+    void shouldNotRenameANodeWithATreeByAToken() throws Exception {
+        write("storage.cfg", "dir: local");
+
+        CommandRun run = cluster("join", token("invited", FreePort.next()), "--yes");
+
+        assertRefused("the token is for node invited, but this node is named ", run);
     }
 
     @Test

@@ -123,7 +123,7 @@ class ClusterJoinTest {
         // then
         assertEquals(0, joined.status(), joined.err());
         assertEquals(
-                "node2 is now in cluster home: id 2, address 10.0.0.2, port 6000; start it with 'jpmxcfs mount %s-mount --data-dir=%<s', and it synchronizes\n"
+                "node2 is now in cluster home: id 2, address 10.0.0.2, port 6000; start the node with 'jpmxcfs mount %s-mount --data-dir=%<s' to receive the cluster's tree\n"
                         .formatted(dir.resolve("node2")),
                 joined.out());
         ClusterFiles files = ClusterFiles.in(new DataDirectory(dir.resolve("node2")));
@@ -165,8 +165,8 @@ class ClusterJoinTest {
         assertTrue(
                 joined.out()
                         .startsWith(
-                                "puts aside nodes/node2/lxc/101.conf\n"
-                                        + "1 guest will be put aside with the tree of this node\n"),
+                                "only in the backup: nodes/node2/lxc/101.conf\n"
+                                        + "1 guest will be backed up with this node's tree, and not added to the cluster\n"),
                 joined.out());
         assertTrue(NodeState.isMember(new DataDirectory(home)));
         assertFalse(Files.exists(home.resolve("config.db")));

@@ -67,7 +67,7 @@ class ClusterCommandsIT {
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(token)));
         assertLine("so it has no leader", moved);
         assertLine("jpmxcfs is not mounted here", notMounted);
-        assertLine("this node is not in a cluster; make one with", inNoCluster);
+        assertLine("this node is not in a cluster; create a cluster with", inNoCluster);
         assertTrue(conf.contains("ring0_addr: 127.0.0.1"), conf);
         invited.requireSuccess();
         assertEquals(1, invited.out().lines().count(), invited.out());

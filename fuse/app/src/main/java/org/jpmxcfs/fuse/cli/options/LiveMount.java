@@ -378,7 +378,7 @@ public record LiveMount(Path point, NodeStatus status) {
         }
         if (cause instanceof NoSuchFileException) {
             return new UserException(
-                    "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and %s adds this one"
+                    "%s: jpmxcfs is not mounted here; 'jpmxcfs status' lists the mounts, and %s mounts it here"
                             .formatted(point, DaemonCommands.at(point).start()),
                     cause);
         }

@@ -43,7 +43,7 @@ public record StoredMember(
         // Its certificate has its earlier names, too, but the tree has nothing for them any more.
         if (!name.equals(nodeName) && !files.isCertified(nodeName)) {
             throw new UserException(
-                    "%s is that of node %s of cluster %s, not of node %s: start it with --node=%s, or name another directory with --data-dir"
+                    "%s belongs to node %s of cluster %s, not to node %s; if that node runs on no other machine, start it with --node=%s; otherwise name another directory with --data-dir"
                             .formatted(
                                     files.directory(),
                                     name,

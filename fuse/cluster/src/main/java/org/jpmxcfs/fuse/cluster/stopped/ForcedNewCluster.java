@@ -40,7 +40,7 @@ public record ForcedNewCluster(
         ClusterIdentity old = files.load();
         if (old.kind() != Kind.NODE) {
             throw new UserException(
-                    "this member cannot serve Proxmox: take its tree to a node with 'jpmxcfs db export', see 'The cluster died' in docs/emergency.md");
+                    "a witness or standby cannot serve Proxmox: copy its tree to a node with 'jpmxcfs db export', see 'The cluster died' in docs/emergency.md");
         }
         files.requireTree();
         try (ReadOnlyJournal journal = ReadOnlyJournal.open(data.journal())) {

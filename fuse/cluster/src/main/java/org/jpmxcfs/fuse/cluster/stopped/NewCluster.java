@@ -80,7 +80,7 @@ public final class NewCluster {
         Optional<byte[]> present = tree.read(CorosyncConf.PATH);
         if (present.isPresent() && !isRecovery) {
             throw new UserException(
-                    "the tree has a corosync.conf, so it is that of a cluster; take this node out of it first with 'jpmxcfs cluster leave --to-local'");
+                    "the tree has a corosync.conf, so this node belongs to a cluster; first leave that cluster with 'jpmxcfs cluster leave --to-local'");
         }
         CorosyncConf conf =
                 alone(present.orElse(new byte[0]), clusterName, self)

@@ -127,7 +127,9 @@ class ClusterGrowthIT {
     private void sayInOneLineWhyANodeCannotJoin() throws IOException {
         Member first = cluster.member(1);
         String half = usedToken.substring(0, usedToken.length() / 2);
-        requireLine("token is for node node2 and this is node3", cluster.join(3, usedToken));
+        requireLine(
+                "token is for node node2, but this node is named node3",
+                cluster.join(3, usedToken));
         requireLine("it has no open invitation", cluster.joinAs("node2", 3, usedToken));
         requireLine("the token is incomplete", cluster.join(3, half));
         requireLine("has a node node2 already", first.command("invite", "node2"));

@@ -373,7 +373,7 @@ class SwitchoverIT {
             // then
             for (Daemon other : List.of(witness, standby)) {
                 String name = other.beside("").getFileName().toString();
-                assertTrue(change.err().contains(name + " is taken out first"), change::toString);
+                assertTrue(change.err().contains(name + " is removed first"), change::toString);
             }
             Until.holds("all use one engine", SwitchoverIT::isSettled);
             assertEquals(List.of(COROSYNC), modes());

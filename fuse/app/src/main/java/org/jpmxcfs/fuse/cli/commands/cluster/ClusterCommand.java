@@ -117,7 +117,7 @@ public final class ClusterCommand extends CommandGroup {
                 });
         json.text()
                 .println(
-                        "%s is now cluster %s: address %s, port %d"
+                        "%s is now the first member of cluster %s: address %s, port %d"
                                 .formatted(
                                         nodeName,
                                         name,
@@ -126,7 +126,7 @@ public final class ClusterCommand extends CommandGroup {
         DaemonCommands commands = DaemonCommands.of(dataDir.directory());
         json.text()
                 .printf(
-                        "start it with %s, then invite others with 'jpmxcfs cluster invite NODE%s'%n",
+                        "start the node with %s, then invite other nodes with 'jpmxcfs cluster invite NODE%s'%n",
                         commands.start(), commands.mountOption());
         json.print(new Created(name, nodeName, addresses, self.port()));
     }
@@ -134,7 +134,7 @@ public final class ClusterCommand extends CommandGroup {
     static void requireNoMember(DataDirectory data) throws IOException {
         if (NodeState.isMember(data)) {
             throw new UserException(
-                    "this node is in cluster %s already; take it out first with 'jpmxcfs cluster leave --to-local%s'"
+                    "this node is in cluster %s already; first leave that cluster with 'jpmxcfs cluster leave --to-local%s'"
                             .formatted(
                                     ClusterFiles.in(data).load().clusterName(),
                                     DaemonCommands.of(data).dataDirOption()));
@@ -262,7 +262,7 @@ public final class ClusterCommand extends CommandGroup {
                 Files.createFile(file, FileTree.OWNER_FILE);
             } catch (FileAlreadyExistsException taken) {
                 throw new UserException(
-                        file + " exists already; remove it, or name another", taken);
+                        file + " exists already; remove the file, or give another --out", taken);
             }
         }
     }
@@ -270,7 +270,7 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "remove",
             description = {
-                "Remove a witness, or a node that will join again; its files stay.",
+                "Remove a witness, or a node that will join again; its files are kept.",
                 "To remove a node permanently, with its files, use 'jpmxcfs node remove'.",
                 "Run it on another, mounted member. The removed node can only return with a new"
                         + " invitation.",
@@ -290,10 +290,11 @@ public final class ClusterCommand extends CommandGroup {
         file.remove(node);
         if (!Polling.await(GONE_WITHIN, () -> !LiveMount.at(mount).knowsMember(node))) {
             throw new UserException(
-                    "corosync.conf does not name %s any more, but it still is a member after %d s; look at 'jpmxcfs cluster status'"
+                    "%s was removed from corosync.conf, but is still a member after %d s; see 'jpmxcfs cluster status'"
                             .formatted(node, GONE_WITHIN.toSeconds()));
         }
-        String rest = hasFiles ? "; its files in nodes/" + node + " stay until deleted" : "";
+        String rest =
+                hasFiles ? "; its files in nodes/" + node + " are kept until you delete them" : "";
         json.text().println(node + " is removed" + rest);
         json.print(new Removed(node, hasFiles));
     }
@@ -331,7 +332,7 @@ public final class ClusterCommand extends CommandGroup {
                 .leave(nodeName, purge);
         json.text()
                 .println(
-                        "%s is a node of its own now; if other members are left, run 'jpmxcfs cluster remove %1$s' there"
+                        "%s is a standalone node now; if the cluster has other members, run 'jpmxcfs cluster remove %1$s' on one of them"
                                 .formatted(nodeName));
         json.print(new Left(nodeName, purge));
     }
@@ -348,7 +349,7 @@ public final class ClusterCommand extends CommandGroup {
             throws UserException {
         LiveMount mount = LiveMount.served(mountPoint.path());
         mount.ask(new Request.MoveLeader());
-        json.text().println("another member leads now");
+        json.text().println("another member is the leader now");
         json.print(new Moved(mount.status().daemon().node()));
     }
 
@@ -381,7 +382,7 @@ public final class ClusterCommand extends CommandGroup {
         forced.carryOut(err()::println);
         json.text()
                 .println(
-                        "%s is now a new cluster %s of its own; start it with %s, then invite the other nodes"
+                        "%s is now the only member of a new cluster %s; start the node with %s, then invite the other nodes"
                                 .formatted(
                                         forced.old().link().nodeName(),
                                         forced.old().clusterName(),
@@ -395,7 +396,7 @@ public final class ClusterCommand extends CommandGroup {
 
     private static void warn(ClusterIdentity old, long last, long committed, PrintWriter text) {
         text.printf(
-                "A new cluster %s is made of %s alone, with its tree as of entry %d.%n",
+                "This creates a new cluster %s with %s as its only member, and with that node's tree as of entry %d.%n",
                 old.clusterName(), old.link().nodeName(), last);
         text.printf("- Changes that other nodes acknowledged after entry %d are lost.%n", last);
         if (committed < last) {
@@ -404,8 +405,8 @@ public final class ClusterCommand extends CommandGroup {
                     committed);
         }
         text.println(
-                "- The other nodes must never run as the old cluster again: each has to leave it"
-                        + " and join this one.");
+                "- The other nodes must never run as the old cluster again: each must leave the old cluster"
+                        + " and join the new cluster.");
         text.flush();
     }
 }

@@ -104,7 +104,8 @@ final class ClusterJoinCommand extends PrintingCommand {
     protected void run() throws IOException {
         out = json.text();
         if (replace && !renumber.ids().isEmpty()) {
-            throw misuse("--replace brings no guests, so --renumber has no effect: leave one out");
+            throw misuse(
+                    "--replace brings no guests, so --renumber has no effect: omit one of the two options");
         }
         Token given = Token.parse(tokenText());
         String nodeName =
@@ -112,7 +113,7 @@ final class ClusterJoinCommand extends PrintingCommand {
         NodeNameOption.require(nodeName, "a token for a name");
         if (!nodeName.equals(given.node())) {
             throw new UserException(
-                    "the token is for node %s and this is %s: rename this host, or give --node=%s"
+                    "the token is for node %s, but this node is named %s; run the command on the invited machine, or give --node=%s"
                             .formatted(given.node(), nodeName, given.node()));
         }
         dataDir.locked(data -> join(data, given, nodeName));
@@ -151,11 +152,11 @@ final class ClusterJoinCommand extends PrintingCommand {
         NodeNameOption.store(data, nodeName);
         if (Files.exists(aside)) {
             out.printf(
-                    "kept the old tree with its history in %s; to look at it:%n  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%1$s%n",
+                    "backed up the old tree and its history in %s; to browse the backup:%n  jpmxcfs mount /mnt/old --local --no-ipc --data-dir=%1$s%n",
                     aside);
         }
         out.println(
-                "%s is now in cluster %s: id %s, address %s, port %d; start it with %s, and it synchronizes"
+                "%s is now in cluster %s: id %s, address %s, port %d; start the node with %s to receive the cluster's tree"
                         .formatted(
                                 nodeName,
                                 identity.clusterName(),
@@ -183,7 +184,7 @@ final class ClusterJoinCommand extends PrintingCommand {
         String read = SavedText.of(tokenFile).strip();
         if (read.isEmpty()) {
             throw new UserException(
-                    "%s holds no token; write one there with 'jpmxcfs cluster invite NODE --out=FILE'"
+                    "%s holds no token; create a token file with 'jpmxcfs cluster invite NODE --out=FILE'"
                             .formatted(
                                     tokenFile.equals(SavedText.STANDARD_INPUT)
                                             ? "standard input"
@@ -239,12 +240,12 @@ final class ClusterJoinCommand extends PrintingCommand {
             if (renamed.isPresent()) {
                 String former = Printable.name(renamed.get());
                 throw new UserException(
-                        "all guests of this node are those of %s: if this host was renamed, run 'jpmxcfs node rename %1$s %s' first; if not, put them aside with --replace"
+                        "all guests in this node's tree belong to node %s: if this host was renamed, run 'jpmxcfs node rename %1$s %s' first; if not, join without the guests by adding --replace"
                                 .formatted(former, nodeName));
             }
             stopped.tree().guests().list().stream()
                     .filter(guest -> !guest.node().equals(name))
-                    .forEach(guest -> out.println("puts aside " + path(guest)));
+                    .forEach(guest -> out.println("only in the backup: " + path(guest)));
             boolean isEmpty =
                     stopped.files().list("").stream().allMatch(ClusterIdFile.PATH::equals);
             return isEmpty
@@ -257,7 +258,7 @@ final class ClusterJoinCommand extends PrintingCommand {
         guests.forEach(guest -> out.println("guest " + guest.label()));
         out.println(
                 guests.isEmpty()
-                        ? "the cluster's tree replaces that of this node, which has no guests; a copy is kept"
+                        ? "the cluster's tree replaces the tree of this node, which has no guests; the old tree is backed up"
                         : Plural.of(guests.size(), "guest")
                                 + " will be added to the cluster with the settings needed (--replace adds none); a copy of the old tree is kept");
         out.flush();
@@ -267,14 +268,12 @@ final class ClusterJoinCommand extends PrintingCommand {
     private void showGuests(DataDirectory data, String nodeName) throws UserException {
         try (StoppedNode stopped = StoppedNode.open(data, err::println)) {
             List<Guest> guests = stopped.tree().guests().list();
-            guests.forEach(guest -> out.println("puts aside " + path(guest)));
+            guests.forEach(guest -> out.println("only in the backup: " + path(guest)));
             out.printf(
-                    "%s will be put aside with the tree of this node%n",
+                    "%s will be backed up with this node's tree, and not added to the cluster%n",
                     Plural.of(guests.size(), "guest"));
         } catch (IOException unreadable) {
-            out.println(
-                    "the guests that would be put aside cannot be listed: "
-                            + unreadable.getMessage());
+            out.println("the guests of this node cannot be listed: " + unreadable.getMessage());
         }
         out.flush();
         if (System.console() != null) {

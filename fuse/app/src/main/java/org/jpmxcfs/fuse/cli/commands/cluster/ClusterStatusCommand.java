@@ -75,7 +75,7 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
     private static void requireCluster(LiveMount mount) throws UserException {
         if (mount.status().order().inCluster().isEmpty()) {
             throw new UserException(
-                    "%s: this node is not in a cluster; make one with 'jpmxcfs cluster create NAME', or enter one with 'jpmxcfs cluster join TOKEN'"
+                    "%s: this node is not in a cluster; create a cluster with 'jpmxcfs cluster create NAME', or join one with 'jpmxcfs cluster join TOKEN'"
                             .formatted(mount.point()));
         }
     }
@@ -118,12 +118,12 @@ public final class ClusterStatusCommand extends PrintingCommand implements Readi
         if (!left.isEmpty()) {
             out.printf(
                     "%nLeft the cluster during the comparison: %s. A member leaves when its tree"
-                            + " differs, and takes over the cluster's when it returns.%n",
+                            + " differs, and receives the cluster's tree when it returns.%n",
                     String.join(", ", left));
         } else if (!status.isAlike()) {
             out.printf(
                     "%nThe trees differ. A member that differs from the majority replaces its tree"
-                            + " by that of another one.%n");
+                            + " with a copy from another member.%n");
         }
     }
 

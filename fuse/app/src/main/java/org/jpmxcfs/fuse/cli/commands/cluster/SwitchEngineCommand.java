@@ -116,7 +116,9 @@ final class SwitchEngineCommand extends PrintingCommand {
             if (plan.ready && !dryRun && !others.isEmpty()) {
                 for (String other : others) {
                     new MembershipFile(mount.files()).remove(other);
-                    err.println(other + " is taken out first, as Corosync has no such members");
+                    err.println(
+                            other
+                                    + " is removed first, because Corosync supports no witness or standby");
                 }
                 Polling.await(
                         GONE_WITHIN,
@@ -219,7 +221,7 @@ final class SwitchEngineCommand extends PrintingCommand {
         }
         if (!cluster.quorate()) {
             throw new UserException(
-                    "the cluster has no quorum: start more of its nodes, then try it again");
+                    "the cluster has no quorum: start more of its nodes, then try again");
         }
         String offline =
                 order.members().stream()
@@ -228,7 +230,7 @@ final class SwitchEngineCommand extends PrintingCommand {
                         .collect(Collectors.joining(", "));
         if (!offline.isEmpty()) {
             throw new UserException(
-                    "%s: not online; start jpmxcfs there, or remove the node from the cluster, then try it again"
+                    "%s: not online; start jpmxcfs there, or remove the node from the cluster, then try again"
                             .formatted(offline));
         }
     }
@@ -250,8 +252,8 @@ final class SwitchEngineCommand extends PrintingCommand {
     private static RefusedException failureOfChange(NodeStatus now) {
         if (now.quorate()) {
             return new RefusedException(
-                    "the new engine found no quorum, so the cluster kept the old one",
-                    "run this with --dry-run, which checks each node again");
+                    "the new engine found no quorum, so the cluster kept the old engine",
+                    "repeat the command with --dry-run, which checks each node again");
         }
         String why =
                 Stream.concat(now.troubles().stream(), now.notes().stream())
@@ -284,7 +286,7 @@ final class SwitchEngineCommand extends PrintingCommand {
         void check() {
             if (isRequested) {
                 throw new UncheckedIOException(
-                        new UserException("interrupted: nothing was changed; try it again"));
+                        new UserException("interrupted: nothing was changed; try again"));
             }
         }
 
