@@ -167,7 +167,9 @@ public class InMemoryJournal implements Journal {
                 if (restarts != restartsSeen || nextIndex < firstIndex) {
                     throw new JournalException(
                             JournalException.Reason.DAMAGED,
-                            "entry " + nextIndex + " has been dropped; read again from a snapshot");
+                            "entry "
+                                    + nextIndex
+                                    + " is no longer in the journal, because old entries were deleted; start from a later entry");
                 }
                 return nextIndex > lastIndex()
                         ? null

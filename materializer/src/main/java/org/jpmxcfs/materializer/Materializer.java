@@ -438,7 +438,10 @@ public final class Materializer implements AutoCloseable {
         try {
             flushListener.accept(nanoClock.getAsLong() - startNanos);
         } catch (RuntimeException e) {
-            LOG.warn("a listener failed after a successful flush: {}", e.toString(), e);
+            LOG.warn(
+                    "the database was written, but an internal follow-up step failed: {}",
+                    e.toString(),
+                    e);
         }
     }
 
@@ -624,7 +627,7 @@ public final class Materializer implements AutoCloseable {
                 throw new StoreException(
                         e.reason(),
                         e.getMessage()
-                                + "; the journal holds what is not in the database, and the next start stores it",
+                                + "; the missing changes are safe in the journal, and the next start writes them to the database",
                         e);
             }
         }

@@ -112,7 +112,8 @@ final class CompressedSegment implements SegmentBytes {
                 Block block = blocks.get(i);
                 int length = (int) (endOf(blocks, i, end) - block.offset());
                 if (!fill(from, ByteBuffer.wrap(content, 0, length), block.offset())) {
-                    throw new IOException("the segment became shorter");
+                    throw new IOException(
+                            "the journal segment shrank while it was being compressed");
                 }
                 edit.apply(ByteBuffer.wrap(content, 0, length));
                 boolean isTrial = i % TRIAL_EVERY_BLOCKS == 1;
@@ -130,7 +131,8 @@ final class CompressedSegment implements SegmentBytes {
                     byte[] restored = Arrays.copyOf(coded, length);
                     delta.decode(restored, length);
                     if (!Arrays.equals(restored, 0, length, content, 0, length)) {
-                        throw new IOException("delta coding would change the segment");
+                        throw new IOException(
+                                "the journal segment cannot be compressed without loss");
                     }
                 }
                 short form = isDelta ? DELTA : PLAIN;

@@ -42,6 +42,12 @@ public record Damage(
                                 + lostIndex
                                 + " are damaged or follow the damage"
                         : "no later entry was found";
-        return file + ": " + kind.text + "; entries up to " + lastGoodIndex + " are good, " + lost;
+        return file
+                + ": "
+                + kind.text
+                + "; entries up to "
+                + lastGoodIndex
+                + " are intact, "
+                + lost;
     }
 }

@@ -75,7 +75,7 @@ final class DiskReserve {
             }
             return true;
         } catch (IOException e) {
-            LOG.debug("{} bytes could not be set aside", bytes, e);
+            LOG.debug("cannot reserve {} bytes of disk space for the journal", bytes, e);
             release();
             return false;
         }

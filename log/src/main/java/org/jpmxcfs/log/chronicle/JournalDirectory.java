@@ -185,7 +185,7 @@ final class JournalDirectory {
                 throw new JournalException(
                         Reason.FOREIGN,
                         directory.resolve(name)
-                                + " is no part of a journal; move it out of the directory");
+                                + " is not part of a journal; move it out of the directory");
             }
         }
         return segments.stream().map(directory::resolve).collect(Collectors.toList());

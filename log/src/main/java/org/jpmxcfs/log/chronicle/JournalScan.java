@@ -130,7 +130,7 @@ final class JournalScan {
     }
 
     static JournalException holdsNothing(Path file) {
-        return foreign(file, "holds nothing of a journal; move it out of the directory");
+        return foreign(file, "contains no journal records; move it out of the directory");
     }
 
     private static JournalException foreign(Path file, String what) {

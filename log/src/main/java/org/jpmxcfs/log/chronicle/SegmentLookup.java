@@ -49,7 +49,7 @@ final class SegmentLookup implements EntryLookup {
                 }
             }
         } catch (IOException | MalformedException e) {
-            LOG.debug("entry {} is not at its position", index, e);
+            LOG.debug("entry {} was not found at its recorded position in the journal", index, e);
         }
         return entries.entry(index, position); // a reader finds it, or describes the damage
     }
@@ -82,7 +82,7 @@ final class SegmentLookup implements EntryLookup {
                 bytes.close();
             }
         } catch (IOException e) {
-            LOG.debug("a segment that was only read did not close", e);
+            LOG.debug("cannot close a journal segment after reading it", e);
         }
         bytes = null;
     }

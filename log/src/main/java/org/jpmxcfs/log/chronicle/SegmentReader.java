@@ -108,7 +108,7 @@ final class SegmentReader implements JournalReader {
         while (record != null && !RecordCodec.isNewer(record)) {
             long index = RecordCodec.index(record);
             if (index > nextIndex) {
-                throw segment.damaged("continues with entry " + index, nextIndex);
+                throw segment.damaged("skips ahead to entry " + index, nextIndex);
             }
             if (index == nextIndex && RecordCodec.isEntry(record)) {
                 return record;
@@ -166,7 +166,10 @@ final class SegmentReader implements JournalReader {
 
     static JournalException dropped(long index) {
         return new JournalException(
-                Reason.DAMAGED, "entry " + index + " has been dropped; read again from a snapshot");
+                Reason.DAMAGED,
+                "entry "
+                        + index
+                        + " is no longer in the journal, because old entries were deleted; start from a later entry");
     }
 
     private void closeSegment() {

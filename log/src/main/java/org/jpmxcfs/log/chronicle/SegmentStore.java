@@ -216,7 +216,8 @@ final class SegmentStore implements SegmentReader.Source {
                 return step.run();
             } catch (IOException e) {
                 if (isKnown(segment)) {
-                    throw IoErrors.failed("cannot write " + segment.file() + " again", e);
+                    throw IoErrors.failed(
+                            "cannot rewrite the journal segment " + segment.file(), e);
                 }
                 return true;
             }
@@ -363,7 +364,7 @@ final class SegmentStore implements SegmentReader.Source {
                                 return true;
                             });
             if (found.end() != SegmentScan.End.CLOSED) {
-                throw new IOException("it is damaged at byte " + found.offset());
+                throw new IOException("the journal segment is damaged at byte " + found.offset());
             }
             return isAny[0];
         }
@@ -390,7 +391,7 @@ final class SegmentStore implements SegmentReader.Source {
             int length = codec.encodeEntry(replacement, frame);
             if (length != record.limit() || replacement.index() != RecordCodec.index(record)) {
                 throw new IOException(
-                        "entry %d cannot be replaced by one of another size or place"
+                        "cannot rewrite journal entry %d: the replacement has a different size or index"
                                 .formatted(RecordCodec.index(record)));
             }
             record.put(frame.limit(length));

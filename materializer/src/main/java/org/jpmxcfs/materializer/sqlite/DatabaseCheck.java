@@ -76,12 +76,16 @@ public final class DatabaseCheck {
         switch (Schema.kind(connection)) {
             case EMPTY -> findings.add(Finding.warning("it has no tables"));
             case FOREIGN ->
-                    findings.add(Finding.damage("it has no table 'tree' as pmxcfs makes it"));
+                    findings.add(Finding.damage("it has no table 'tree' in pmxcfs's format"));
             case PMXCFS -> checkTree(connection, false);
             case OURS -> {
                 int format = DatabasePosition.format(connection);
                 if (format != Schema.FORMAT) {
-                    findings.add(Finding.damage("its format " + format + " is not known here"));
+                    findings.add(
+                            Finding.damage(
+                                    "its format "
+                                            + format
+                                            + " is unknown to this version of jpmxcfs"));
                 } else {
                     checkTree(connection, true);
                 }
@@ -148,7 +152,10 @@ public final class DatabaseCheck {
                 });
         if (!DatabaseOrigin.hasRoot(connection)) {
             findings.add(
-                    Finding.damage("the row of the root ('" + Schema.ROOT_NAME + "') is missing"));
+                    Finding.damage(
+                            "the row of the root directory ('"
+                                    + Schema.ROOT_NAME
+                                    + "') is missing"));
         }
     }
 }

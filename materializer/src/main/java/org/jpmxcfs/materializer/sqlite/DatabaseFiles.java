@@ -141,7 +141,10 @@ final class DatabaseFiles {
                 SqliteConnections.change(
                         file, connection -> Schema.pragma(connection, "wal_checkpoint(TRUNCATE)"));
             } catch (StoreException unreadable) {
-                LOG.debug("{}: its log stays beside it", file, unreadable);
+                LOG.debug(
+                        "{}: cannot merge SQLite's write-ahead log into the database, so the log file is kept",
+                        file,
+                        unreadable);
             }
         }
     }

@@ -86,7 +86,7 @@ record DatabaseOpening(Path file) {
                     throw new StoreException(
                             Reason.FOREIGN,
                             file
-                                    + " has no table 'tree' as pmxcfs makes it: it belongs to another program; name another directory with --data-dir");
+                                    + " has no table 'tree' in pmxcfs's format: it belongs to another program; name another directory with --data-dir");
             case PMXCFS -> {
                 requireRoot(connection);
                 Schema.createOwnTables(connection);
@@ -108,7 +108,7 @@ record DatabaseOpening(Path file) {
                             .formatted(file, format, Schema.FORMAT));
         }
         if (format < 1) {
-            throw StoreException.damaged(file, "jpmxcfs_state has no row", null);
+            throw StoreException.damaged(file, "the table jpmxcfs_state has no row", null);
         }
         if (isChanged(connection)) {
             throw new StoreException(
@@ -121,7 +121,9 @@ record DatabaseOpening(Path file) {
     private void requireRoot(Connection connection) throws SQLException, StoreException {
         if (!DatabaseOrigin.hasRoot(connection)) {
             throw StoreException.damaged(
-                    file, "the row of the root ('" + Schema.ROOT_NAME + "') is missing", null);
+                    file,
+                    "the row of the root directory ('" + Schema.ROOT_NAME + "') is missing",
+                    null);
         }
     }
 

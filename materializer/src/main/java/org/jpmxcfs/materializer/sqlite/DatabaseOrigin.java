@@ -64,7 +64,7 @@ public record DatabaseOrigin(Kind kind, DatabasePosition position) {
     public static DatabaseOrigin requireIntact(Path file) throws StoreException {
         DatabaseOrigin found = of(file);
         if (found.kind != Kind.OURS) {
-            throw StoreException.damaged(file, "it is not as jpmxcfs wrote it", null);
+            throw StoreException.damaged(file, "its content differs from what jpmxcfs wrote", null);
         }
         return found;
     }

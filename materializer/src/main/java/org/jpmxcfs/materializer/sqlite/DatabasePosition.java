@@ -74,7 +74,9 @@ public record DatabasePosition(
                 ResultSet rows = statement.executeQuery(SELECT)) {
             if (!rows.next()) {
                 throw new SQLException(
-                        "jpmxcfs_state has no row", null, SQLiteErrorCode.SQLITE_CORRUPT.code);
+                        "the table jpmxcfs_state has no row",
+                        null,
+                        SQLiteErrorCode.SQLITE_CORRUPT.code);
             }
             return new DatabasePosition(
                     Optional.ofNullable(rows.getString(1)).map(UUID::fromString),
@@ -83,7 +85,7 @@ public record DatabasePosition(
                     rows.getLong(4));
         } catch (IllegalArgumentException e) {
             throw new SQLException(
-                    "jpmxcfs_state has no valid journal id",
+                    "the table jpmxcfs_state has no valid journal id",
                     null,
                     SQLiteErrorCode.SQLITE_CORRUPT.code,
                     e);

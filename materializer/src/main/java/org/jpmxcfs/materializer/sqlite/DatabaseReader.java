@@ -79,8 +79,8 @@ public final class DatabaseReader implements ContentSource, AutoCloseable {
                             StoreException.Reason.FOREIGN,
                             file
                                     + (isEdited
-                                            ? " has no table 'tree' as pmxcfs makes it"
-                                            : " was not written by jpmxcfs; put the file back that was there"));
+                                            ? " has no table 'tree' in pmxcfs's format"
+                                            : " was not written by jpmxcfs; restore the original file"));
                 }
                 return new DatabaseReader(file, connection, isEdited);
             } catch (SQLException | StoreException e) {

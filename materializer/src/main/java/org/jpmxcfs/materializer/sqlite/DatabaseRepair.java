@@ -93,12 +93,12 @@ public final class DatabaseRepair {
                     default -> "was changed by another program";
                 };
         report(
-                "the database %s while this node runs; it was rewritten, as it is served%s"
+                "the database %s while this node runs; it was rewritten with the tree that this node serves%s"
                         .formatted(
                                 what,
                                 kept.map(
                                                 file ->
-                                                        ". What was there is kept as %s; to take it over on a node that is no member of a cluster, stop it and run 'jpmxcfs db import --accept-edits %s'"
+                                                        ". The modified file is backed up as %s; to import it on a standalone node, stop the daemon and run 'jpmxcfs db import --accept-edits %s'"
                                                                 .formatted(file, file))
                                         .orElse("")));
     }
@@ -114,7 +114,7 @@ public final class DatabaseRepair {
                     "the database was rebuilt from the journal, since it was corrupt: %s%s"
                             .formatted(
                                     damage.split("; ")[0], // without the remedy for the whole
-                                    kept.map(file -> ". The bad one is kept as " + file)
+                                    kept.map(file -> ". The corrupt file is backed up as " + file)
                                             .orElse("")));
             return true;
         } catch (StoreException e) {

@@ -57,7 +57,7 @@ public final class SnapshotInstallation {
         try {
             if (DatabaseFiles.hasLog(database)) {
                 LOG.warn(
-                        "{}: another program has it open, and goes on seeing the state before the one that is put in its place now",
+                        "{}: another program has this database open, and will keep seeing the old content after the file is replaced",
                         database);
             }
             Files.createLink(DatabaseFiles.beside(database, BEFORE), database);
@@ -96,7 +96,9 @@ public final class SnapshotInstallation {
             DatabaseFiles.delete(DatabaseFiles.beside(database, BEFORE));
         } catch (StoreException e) {
             LOG.warn(
-                    "{}: what a snapshot left beside it stays for now: {}", database, e.toString());
+                    "{}: cannot delete the temporary files left from installing a database snapshot: {}",
+                    database,
+                    e.toString());
         }
     }
 
@@ -115,7 +117,7 @@ public final class SnapshotInstallation {
     private static StoreException refused(Reason reason, Path snapshot, String how) {
         return new StoreException(
                 reason,
-                "the snapshot %s %s; the state before stays, let it be sent again"
+                "the snapshot %s %s; this node keeps its current tree until the snapshot is sent again"
                         .formatted(snapshot, how));
     }
 

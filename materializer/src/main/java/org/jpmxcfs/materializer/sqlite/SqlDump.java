@@ -56,10 +56,10 @@ public final class SqlDump {
             }
         }
         if (!hasRows) {
-            throw new StoreException(Reason.FOREIGN, dump + " is no dump of a config.db");
+            throw new StoreException(Reason.FOREIGN, dump + " is not an SQL dump of a config.db");
         }
         if (!line.equals("COMMIT;")) {
-            throw new StoreException(Reason.DAMAGED, dump + " is not whole; use an older one");
+            throw new StoreException(Reason.DAMAGED, dump + " is incomplete; use an older dump");
         }
         SqliteConnections.commit(connection);
     }

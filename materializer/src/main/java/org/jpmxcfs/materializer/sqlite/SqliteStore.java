@@ -82,7 +82,9 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             throw trouble;
         }
         boolean isAlone = DatabaseFiles.isAlone(file);
-        LOG.warn("{}: the disk is full; changes are stored here once there is space", file);
+        LOG.warn(
+                "{}: the disk is full; changes are written to this database once there is space",
+                file);
         SqliteStore store = new SqliteStore(file, new DatabaseOpening(file).verify(trouble));
         if (isAlone) {
             store.frozen = DatabaseReader.openFrozen(file);
@@ -284,7 +286,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         if (!isContinued || firstIndex > applied + 1 || lastIndex < applied) {
             throw new StoreException(
                     Reason.MISMATCH,
-                    "%s ends at entry %d of %s, but beside it are entries %d to %d of journal %s"
+                    "%s ends at entry %d of %s, but the data directory holds entries %d to %d of journal %s"
                             .formatted(
                                     file,
                                     applied,
@@ -292,7 +294,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                                     firstIndex,
                                     lastIndex,
                                     journalId),
-                    "restore the two that belong together, or continue from the database alone: "
+                    "restore a database and a journal that belong together, or continue from the database alone: "
                             + Backups.importCommand(file, file),
                     null);
         }
@@ -367,7 +369,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
                 present.close();
             }
         } catch (SQLException e) {
-            LOG.debug("{}: what is given up did not close", file, e);
+            LOG.debug("{}: cannot close the discarded database connection", file, e);
         }
     }
 
@@ -494,7 +496,10 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
             if (writer == null || writeDetector.isInPlace()) {
                 throw lost;
             }
-            LOG.debug("{}: copied from the deleted file, which is still open", file, lost);
+            LOG.debug(
+                    "{}: restoring the database from the deleted file, which is still open",
+                    file,
+                    lost);
             return copyOpenFile();
         }
     }
@@ -562,7 +567,7 @@ public final class SqliteStore implements ContentSource, AutoCloseable {
         try {
             frozen.close();
         } catch (StoreException e) {
-            LOG.debug("{}: what was in its place before did not close", file, e);
+            LOG.debug("{}: cannot close the database that this file has replaced", file, e);
         }
     }
 }

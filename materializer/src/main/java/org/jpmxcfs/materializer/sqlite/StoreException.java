@@ -126,7 +126,10 @@ public final class StoreException extends IOException {
     private static StoreException unreadable(Path file, SQLException cause) {
         return new StoreException(
                 Reason.FAILED,
-                file + ": " + detail(cause) + "; check the disk, and who may read and write there",
+                file
+                        + ": "
+                        + detail(cause)
+                        + "; check the disk, and the permissions of the file and its directory",
                 cause);
     }
 
@@ -143,7 +146,7 @@ public final class StoreException extends IOException {
     static StoreException notADatabase(Path file) {
         return new StoreException(
                 Reason.DAMAGED,
-                file + " is not an SQLite database (its first bytes are not those of one)",
+                file + " is not an SQLite database (it has no SQLite header)",
                 "move it away, or restore it with 'jpmxcfs db import FILE' from a backup",
                 null);
     }

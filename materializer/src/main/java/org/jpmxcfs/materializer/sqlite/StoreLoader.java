@@ -78,7 +78,7 @@ final class StoreLoader {
         if (leavesOutTooLarge && type == NodeType.FILE && row.size() > Limits.FILE_BYTES_MAX) {
             findings.add(
                     Finding.warning(
-                            "%s has %s bytes, more than a file may have: left out"
+                            "%s has %s bytes, more than the maximum file size: skipped"
                                     .formatted(row.label(), row.size())));
             return;
         }

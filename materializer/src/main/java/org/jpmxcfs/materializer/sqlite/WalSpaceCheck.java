@@ -88,7 +88,9 @@ final class WalSpaceCheck {
 
     private static SQLException full() {
         return new SQLException(
-                "no room for the index of the log", null, SQLiteErrorCode.SQLITE_FULL.code);
+                "no disk space for the index of SQLite's write-ahead log",
+                null,
+                SQLiteErrorCode.SQLITE_FULL.code);
     }
 
     /** Whether this much can be written beside a database; true if that is unknown. */

@@ -115,7 +115,7 @@ public final class TreeLoader {
             return root;
         }
         warn(
-                "version of the tree is %s, less than that of an entry: going on from %s"
+                "the version counter of the tree, %s, is lower than the version of one of its files: continuing from %s"
                         .formatted(
                                 Long.toUnsignedString(root.version()),
                                 Long.toUnsignedString(newest)));
@@ -141,19 +141,20 @@ public final class TreeLoader {
         byParent.values().stream()
                 .flatMap(List::stream)
                 .sorted((a, b) -> Long.compareUnsigned(a.inode(), b.inode()))
-                .forEach(row -> warn(nameOf(row) + " is in no directory of the tree: left out"));
+                .forEach(
+                        row -> warn(nameOf(row) + " has no parent directory in the tree: skipped"));
     }
 
     /** Returns the node of a row, or null if it was left out. */
     private TreeNode placeChild(Nodes nodes, TreeNode parent, Attributes row) {
         TreeNode holder = parent.child(row.name());
         if (!TransferredTree.isLegal(row.name())) {
-            warn(nameOf(row) + " has a name that no entry can have: left out");
+            warn(nameOf(row) + " has an invalid file name: skipped");
             return null;
         }
         if (holder != null) {
             warn(
-                    "%s has the name of inode %s in the same directory: left out"
+                    "%s has the same name as inode %s in the same directory: skipped"
                             .formatted(nameOf(row), Long.toUnsignedString(holder.inode)));
             return null;
         }
@@ -169,7 +170,7 @@ public final class TreeLoader {
             Guest guest = path == null ? null : guests.get(path.id());
             if (guest != null && guest.inode() != node.inode) {
                 warn(
-                        "guest %s has two configurations: %s counts, %s cannot be changed until one of them is deleted"
+                        "guest %s has two configurations: %s is used, and %s cannot be changed until one of them is deleted"
                                 .formatted(path.id(), guest.path(), path));
             }
         }

@@ -54,8 +54,8 @@ class SqlDumpTest {
 
     @Test
     void shouldRefuseWhatIsNoWholeDump() throws IOException {
-        assertRefused("is not whole", dump(DUMP.substring(0, DUMP.indexOf("ff3b"))));
-        assertRefused("no dump of a config.db", dump("CREATE TABLE x (y);\n"));
+        assertRefused("is incomplete", dump(DUMP.substring(0, DUMP.indexOf("ff3b"))));
+        assertRefused("not an SQL dump of a config.db", dump("CREATE TABLE x (y);\n"));
         assertRefused("plain.sql.gz", Files.writeString(directory.resolve("plain.sql.gz"), DUMP));
     }
 

@@ -70,10 +70,10 @@ class TreeLoaderTest {
         assertEquals(2, tree.nodeCount());
         assertEquals(
                 List.of(
-                        "inode 2 (orphan) is in no directory of the tree: left out",
-                        "inode 3 (loop) is in no directory of the tree: left out",
-                        "inode 4 (loop) is in no directory of the tree: left out",
-                        "inode 6 (below-file) is in no directory of the tree: left out"),
+                        "inode 2 (orphan) has no parent directory in the tree: skipped",
+                        "inode 3 (loop) has no parent directory in the tree: skipped",
+                        "inode 4 (loop) has no parent directory in the tree: skipped",
+                        "inode 6 (below-file) has no parent directory in the tree: skipped"),
                 loader.warnings());
     }
 
@@ -92,7 +92,7 @@ class TreeLoaderTest {
         assertNull(tree.get(8));
         assertEquals(2, loader.warnings().size());
         assertEquals(
-                "inode 8 (d) has the name of inode 4 in the same directory: left out",
+                "inode 8 (d) has the same name as inode 4 in the same directory: skipped",
                 loader.warnings().get(0));
     }
 
@@ -123,7 +123,7 @@ class TreeLoaderTest {
 
         // then
         assertEquals(501, t.tree.find("f").inode());
-        assertTrue(loader.warnings().get(0).contains("going on from 500"));
+        assertTrue(loader.warnings().get(0).contains("continuing from 500"));
     }
 
     @Test
